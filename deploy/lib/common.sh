@@ -61,6 +61,9 @@ jvm_command() {
   chosen=${chosen//[[:space:]]/ }
   [[ $chosen =~ " -XX:+Use"[A-Za-z0-9]+"GC " ]] || JVM+=("@$DEPLOY_DIR/lib/collector.options")
   if [[ $chosen =~ " -Xmx"([^ ]+) ]]; then JVM+=("-Xms${BASH_REMATCH[1]}"); fi
+  # Messages pass through the whole young generation, and miss the processor's table of pages less often where these are huge.
+  # A JVM refuses the flag on other systems than Linux, and warns where the kernel has none to give.
+  if grep -qs '\[always\]\|\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then JVM+=(-XX:+UseTransparentHugePages); fi
   # Split on purpose: the variable holds several flags.
   # shellcheck disable=SC2206
   JVM+=(${RAFTMQ_JVM_OPTS:-} -cp "$RAFTMQ_LIB/*")

@@ -16,8 +16,11 @@ final class Blocks {
         return down(offset + block - 1, block);
     }
 
-    /** A direct buffer that begins in memory where a block may: the kernel hands it to the disk as it is. */
+    /** A direct buffer that begins in memory where a block may: the kernel hands it to the disk as it is, a large one in few pieces. */
     static ByteBuffer allocate(int bytes, int block) {
+        if (block > 1 && bytes >= HugePages.BYTES) {
+            return HugePages.allocate(bytes);
+        }
         return ByteBuffer.allocateDirect(bytes + block).alignedSlice(block).slice(0, bytes);
     }
 

@@ -6,13 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one direct buffer that gathers a batch, so that many records make few writes. It writes whole blocks of the disk:
- * in front stands what the file has of the first one already, behind the end zeroes, as the file has them. Used by the
+ * in front stands what the file has of the first one already, behind the end zeroes, as the file has them. Used by
  * whoever holds the {@link Pen}.
  */
 final class WriteBuffer {
-    private static final byte[] PADDING = new byte[8];
-
     private final int block;
+    private final byte[] padding;
     private final ByteBuffer buffer;
     private @Nullable Segment segment;
     /** Where in the segment the buffer's first byte lies: where a block starts. */
@@ -21,6 +20,7 @@ final class WriteBuffer {
     /** @param block {@link Disk#block} */
     WriteBuffer(int capacity, int block) {
         this.block = block;
+        this.padding = new byte[Math.max(Long.BYTES, block)];
         this.buffer = Blocks.allocate(Math.max(2 * block, (int) Blocks.up(capacity, block)), block);
     }
 
@@ -48,11 +48,11 @@ final class WriteBuffer {
             buffer.put(rest.limit(rest.position() + chunk));
             rest.limit(limit);
         }
-        int padding = (int) (RecordHeader.pad(length) - length);
-        if (buffer.remaining() < padding) {
+        int gap = (int) (RecordHeader.pad(length) - length);
+        if (buffer.remaining() < gap) {
             flush();
         }
-        buffer.put(PADDING, 0, padding);
+        buffer.put(padding, 0, gap);
     }
 
     /** Writes what was gathered. The last block is kept for what comes behind, unless it is full. */
@@ -66,9 +66,7 @@ final class WriteBuffer {
         int padded = (int) Blocks.up(length, block);
         // A file that does not end with a block's end takes its last one as it is.
         int end = start + padded <= to.allocated() ? padded : length;
-        while (buffer.position() < end) {
-            buffer.put((byte) 0);
-        }
+        buffer.put(padding, 0, end - length);
         to.file().write(buffer.flip(), start);
         buffer.clear();
         buffer.put(0, buffer, whole, length - whole).position(length - whole);
