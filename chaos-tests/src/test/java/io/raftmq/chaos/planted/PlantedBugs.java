@@ -37,8 +37,8 @@ final class PlantedBugs {
             crash(
                     "a file that is written again gets its name before its head is synced",
                     "SegmentFiles",
-                    "size, Room.RESERVED); file.force();",
-                    "size, Room.RESERVED);"),
+                    "spare.size(), size); file.force();",
+                    "spare.size(), size);"),
             crash(
                     "a former segment's records are taken for the log's",
                     "SegmentFiles",

@@ -37,21 +37,18 @@ record LogAssembly(
         WriteBuffer out = new WriteBuffer((int) Math.min(BUFFER_BYTES, options.segmentBytes()), disk.block());
         Recovery.Tail main = found.main();
         LogStream stream = main == null
-                ? stream(
-                        fresh(files.create(false, 0, Room.ZEROED), out, options),
-                        -1,
-                        out,
-                        options,
-                        sealer,
-                        background,
-                        counters)
+                ? stream(fresh(files.create(false, 0), out, options), -1, out, options, sealer, background, counters)
                 : resumed(main, out, options, sealer, background, counters);
         Recovery.Tail coldTail = found.cold();
         @Nullable
         LogStream cold = coldTail == null ? null : resumed(coldTail, out, options, sealer, background, counters);
 
-        LogWriter writer =
-                new LogWriter(files, new SpaceAhead(files, options, background, counters::syncs), stream, counters);
+        LogWriter writer = new LogWriter(
+                files,
+                new SpaceAhead(files, options, background),
+                new ZeroesAhead(files, options, counters::syncs),
+                stream,
+                counters);
         writer.proveRecovered();
         RecordReader reader = new RecordReader(sealer, background);
         Relocation relocation =

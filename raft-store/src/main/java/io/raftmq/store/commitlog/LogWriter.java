@@ -13,15 +13,17 @@ import java.util.Set;
 final class LogWriter {
     private final SegmentFiles files;
     private final SpaceAhead space;
+    private final ZeroesAhead zeroes;
     private final LogStream stream;
     private final LogCounters counters;
     private final List<LogRequest> placed = new ArrayList<>();
     private final Set<GroupIndex> unsynced = new HashSet<>();
     private boolean unproven;
 
-    LogWriter(SegmentFiles files, SpaceAhead space, LogStream stream, LogCounters counters) {
+    LogWriter(SegmentFiles files, SpaceAhead space, ZeroesAhead zeroes, LogStream stream, LogCounters counters) {
         this.files = files;
         this.space = space;
+        this.zeroes = zeroes;
         this.stream = stream;
         this.counters = counters;
     }
@@ -157,6 +159,7 @@ final class LogWriter {
             return;
         }
         stream.end(stream.position());
+        zeroes.afterWrite(stream.segment());
         for (LogRequest request : placed) {
             request.publish(stream.appender());
             unsynced.add(request.index);

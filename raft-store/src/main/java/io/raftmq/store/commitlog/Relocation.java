@@ -149,7 +149,7 @@ final class Relocation {
         long firstBytes = withProof + BatchTrailer.size(runs);
         if (stream == null) {
             SegmentAppender appender = new SegmentAppender(
-                    files.create(true, firstBytes, Room.RESERVED),
+                    files.create(true, firstBytes),
                     new SegmentContents(),
                     out,
                     segmentBytes,
@@ -158,11 +158,11 @@ final class Relocation {
             stream = new LogStream(appender, -1, out, segmentBytes, sealer, background, counters);
             cold = stream;
         } else if (!stream.appender().fits(withProof, runs)) {
-            stream.roll(files.create(true, firstBytes, Room.RESERVED), key);
+            stream.roll(files.create(true, firstBytes), key);
         }
         long end = stream.appender().endWith(withProof, runs);
         if (stream.segment().allocated() < end) {
-            files.extend(stream.segment(), end, Room.RESERVED);
+            files.extend(stream.segment(), end);
         }
         if (stream.segment().durable() < end) {
             stream.sync();

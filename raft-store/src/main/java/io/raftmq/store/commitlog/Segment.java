@@ -23,6 +23,7 @@ final class Segment {
 
     private volatile long allocated;
     private volatile long durable;
+    private volatile long written;
     private volatile long end;
     private volatile @Nullable Sidecar sidecar;
     private @Nullable CompletableFuture<Boolean> repair;
@@ -37,6 +38,7 @@ final class Segment {
         this.file = file;
         this.allocated = allocated;
         this.durable = allocated;
+        this.written = allocated;
         this.end = end;
     }
 
@@ -68,6 +70,18 @@ final class Segment {
     /** The file's size that a power cut leaves. Nothing is written behind it, so that a file cut short is known by its end. */
     long durable() {
         return durable;
+    }
+
+    /**
+     * How far the file had been written before the log came there, by zeroes or as a former segment with its {@link Fences}; what
+     * follows is only reserved. All of a file of which nothing is known.
+     */
+    long written() {
+        return written;
+    }
+
+    void written(long offset) {
+        written = offset;
     }
 
     /** Returns when everything written is on the disk, and the file's size. */

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** The segment files of the directory, and the space they take. Thread-safe. */
 final class SegmentFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
-    private static final int ZEROES_AT_ONCE = 1 << 20;
+    private static final int ZEROES_AT_ONCE = HugePages.BYTES;
     /** Spare segments may take a tenth of what the disk has left. */
     private static final int FREE_A_SPARE = 10;
 
@@ -36,7 +36,9 @@ final class SegmentFiles {
 
     SegmentFiles(Disk disk, CommitLogOptions options, LongSupplier salts, Executor background) throws IOException {
         this.disk = disk;
-        this.zeroes = Blocks.allocate(ZEROES_AT_ONCE, disk.block()).asReadOnlyBuffer();
+        this.zeroes = Blocks.allocate(
+                        (int) Blocks.up(Math.min(ZEROES_AT_ONCE, options.extentBytes()), disk.block()), disk.block())
+                .asReadOnlyBuffer();
         this.options = options;
         this.salts = salts;
         this.background = background;
@@ -124,7 +126,7 @@ final class SegmentFiles {
      *
      * @throws LogFullException if there is no room
      */
-    Segment create(boolean cold, long firstBytes, Room room) {
+    Segment create(boolean cold, long firstBytes) {
         long size = extentUpTo(SegmentHeader.BYTES + Math.max(firstBytes, options.extentBytes()));
         // It takes its whole size at once, which must not be what others count on.
         boolean roomy = left() >= (options.reservedSegments() + 1) * options.segmentBytes();
@@ -134,7 +136,7 @@ final class SegmentFiles {
             return again;
         }
         take(size);
-        return create(nextHeader(cold), size, room);
+        return create(nextHeader(cold), size);
     }
 
     private SegmentHeader nextHeader(boolean cold) {
@@ -151,12 +153,13 @@ final class SegmentFiles {
                 file.write(header.encode(), 0);
                 fences.set(file, disk.block(), header, spare.size());
                 zero(file, spare.size() - Segment.LAST_ZEROES, spare.size());
-                lengthen(file, spare.size(), size, Room.RESERVED);
+                lengthen(file, spare.size(), size);
                 file.force();
             }
             disk.rename(spare.name(), name);
             disk.syncDirectory();
             Segment segment = new Segment(header, disk.open(name), size, SegmentHeader.BYTES);
+            segment.written(spare.size());
             bytes.addAndGet(size);
             segments.put(header.start(), segment);
             return segment;
@@ -168,13 +171,14 @@ final class SegmentFiles {
         }
     }
 
-    private Segment create(SegmentHeader header, long size, Room room) {
+    private Segment create(SegmentHeader header, long size) {
         String name = Segment.name(header.start());
         try {
             DiskFile file = disk.create(name);
+            boolean zeroed;
             try {
                 file.write(header.encode(), 0);
-                lengthen(file, SegmentHeader.BYTES, size, room);
+                zeroed = lengthen(file, SegmentHeader.BYTES, size);
                 file.force();
                 disk.syncDirectory();
                 measureDisk();
@@ -184,6 +188,7 @@ final class SegmentFiles {
                 throw e;
             }
             Segment segment = new Segment(header, file, size, SegmentHeader.BYTES);
+            segment.written(zeroed ? size : SegmentHeader.BYTES);
             segments.put(header.start(), segment);
             return segment;
         } catch (IOException e) {
@@ -196,20 +201,34 @@ final class SegmentFiles {
      *
      * @throws LogFullException if there is no room
      */
-    void extend(Segment segment, long end, Room room) {
+    void extend(Segment segment, long end) {
         long from = segment.allocated();
-        long to = extentUpTo(Math.max(end, from + extentOf(room)));
+        long to = extentUpTo(Math.max(end, from + options.extentBytes()));
         if (to <= from) {
             return;
         }
         take(to - from);
         try {
-            lengthen(segment.file(), from, to, room);
+            if (lengthen(segment.file(), from, to)) {
+                segment.written(to);
+            }
             segment.allocated(to);
             measureDisk();
         } catch (IOException e) {
             throw noRoom(to - from, e);
         }
+    }
+
+    /**
+     * Writes zeroes over so many bytes behind the segment's end, in whole blocks, where these are only reserved and so read as
+     * zeroes already. Only for whoever writes the segment, while no batch is open.
+     */
+    void zeroAhead(Segment segment, long length) throws IOException {
+        long first = Blocks.up(Math.max(segment.end(), segment.written()), disk.block());
+        long last = Math.min(
+                Blocks.up(segment.end() + length, disk.block()),
+                Blocks.down(segment.durable() - Segment.LAST_ZEROES, disk.block()));
+        zeroPiecewise(segment.file(), first, last);
     }
 
     /** Zeroes what lies behind the end of an open segment, up to {@code end}: leftovers of a torn write. */
@@ -285,20 +304,18 @@ final class SegmentFiles {
         return full;
     }
 
-    /** How much a segment grows by at least: little where that is written, since syncs wait meanwhile. */
-    long extentOf(Room room) {
-        return room == Room.ZEROED ? Math.min(options.extentBytes(), ZEROES_AT_ONCE) : options.extentBytes();
-    }
-
     /** Where an extent ends that reaches to {@code end}: with a block, or with the segment. */
     private long extentUpTo(long end) {
         return Math.min(options.segmentBytes(), Blocks.up(end, disk.block()));
     }
 
-    private void lengthen(DiskFile file, long from, long to, Room room) throws IOException {
-        if (from < to && (room == Room.ZEROED || !file.reserve(from, to))) {
-            zero(file, from, to);
+    /** Answers whether the new space was written, too, since the file system cannot reserve it. */
+    private boolean lengthen(DiskFile file, long from, long to) throws IOException {
+        if (from >= to || file.reserve(from, to)) {
+            return false;
         }
+        zero(file, from, to);
+        return true;
     }
 
     private void zero(DiskFile file, long from, long to) throws IOException {

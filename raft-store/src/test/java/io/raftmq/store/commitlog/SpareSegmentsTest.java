@@ -22,8 +22,8 @@ class SpareSegmentsTest {
     }
 
     private static Segment full(SegmentFiles files) {
-        Segment segment = files.create(false, 0, Room.ZEROED);
-        files.extend(segment, SEGMENT, Room.RESERVED);
+        Segment segment = files.create(false, 0);
+        files.extend(segment, SEGMENT);
         return segment;
     }
 
@@ -33,7 +33,7 @@ class SpareSegmentsTest {
         files.delete(full(files));
         assertThat(files.spareBytes()).isEqualTo(SEGMENT);
         assertThat(files.bytes()).isZero();
-        Segment next = files.create(false, 0, Room.ZEROED);
+        Segment next = files.create(false, 0);
         assertThat(next.allocated()).isEqualTo(SEGMENT);
         assertThat(files.bytes()).isEqualTo(SEGMENT);
         assertThat(files.spareBytes()).isZero();
@@ -43,7 +43,7 @@ class SpareSegmentsTest {
     @Test
     void noMoreAreKeptThanAskedForAndNoSmallOnes() throws IOException {
         SegmentFiles files = files();
-        Segment small = files.create(false, 0, Room.ZEROED);
+        Segment small = files.create(false, 0);
         Segment first = full(files);
         Segment second = full(files);
         Segment third = full(files);
@@ -107,9 +107,9 @@ class SpareSegmentsTest {
         int large = 4 << 20;
         options = options.withSegments(large, large / 16).withSpareBytes(large);
         SegmentFiles files = files();
-        Segment former = files.create(false, large, Room.ZEROED);
+        Segment former = files.create(false, large);
         files.delete(former);
-        Segment next = files.create(false, 0, Room.ZEROED);
+        Segment next = files.create(false, 0);
         disk.failReads(Segment.name(next.start()), large / 2);
         ScanResult scan =
                 new SegmentScanner(next.header(), next.file(), next.allocated(), files.fences(), false, -1).scan();
