@@ -249,9 +249,7 @@ public final class PartitionRuntime implements GroupListener {
 
     @Override
     public void onCommitted(List<CommittedEntry> entries) {
-        long bytes = entries.stream()
-                .mapToLong(entry -> entry.payload().remaining() + ENTRY_BYTES)
-                .sum();
+        long bytes = bytesOf(entries);
         gate.enter(bytes);
         mailbox.submit(() -> {
             try {
@@ -260,6 +258,15 @@ public final class PartitionRuntime implements GroupListener {
                 gate.leave(bytes);
             }
         });
+    }
+
+    /** No stream: this runs for each entry on each replica, and was a hundredth of all that a small one costs. */
+    private static long bytesOf(List<CommittedEntry> entries) {
+        long bytes = 0;
+        for (CommittedEntry entry : entries) {
+            bytes += entry.payload().remaining() + ENTRY_BYTES;
+        }
+        return bytes;
     }
 
     @Override

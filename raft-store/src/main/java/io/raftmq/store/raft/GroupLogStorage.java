@@ -126,7 +126,7 @@ final class GroupLogStorage implements LogStorage {
             noteConfigurations(entries);
             // Before they are in the log, which is asked first: whoever is told that they are finds them here.
             entries.forEach(recent::appending);
-            append(entries.stream().map(GroupLogStorage::record).toList());
+            append(entries);
             group.logAdvanced();
             return entries.size();
         } catch (InterruptedException e) {
@@ -192,13 +192,11 @@ final class GroupLogStorage implements LogStorage {
      * use the reserve, since a trim that frees space may be among them or behind them; the layer above stops proposing
      * long before.
      */
-    private void append(List<LogRecord> records) throws InterruptedException {
+    private void append(List<LogEntry> entries) throws InterruptedException {
         while (true) {
             try {
                 // A long list is appended in pieces: those before the disk filled up are in.
-                long last = log.lastIndex();
-                log.appendEssential(
-                        records.stream().filter(record -> record.index() > last).toList(), group.syncBeforeAck());
+                log.appendEssential(recordsAfter(log.lastIndex(), entries), group.syncBeforeAck());
                 waitsForRoom = false;
                 return;
             } catch (LogFullException e) {
@@ -211,6 +209,16 @@ final class GroupLogStorage implements LogStorage {
                 }
             }
         }
+    }
+
+    private static List<LogRecord> recordsAfter(long index, List<LogEntry> entries) {
+        List<LogRecord> records = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            if (entry.getId().getIndex() > index) {
+                records.add(record(entry));
+            }
+        }
+        return records;
     }
 
     private static LogRecord record(LogEntry entry) {

@@ -2,7 +2,9 @@ package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -40,6 +42,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
     private final Whereabouts whereabouts;
+    private final Place steps;
     private final Delivery delivery;
     private final Node node;
     private final RaftNodeOptions nodeOptions;
@@ -63,6 +66,10 @@ final class RunningGroup implements HostedGroup, GroupContext {
         this.state = host.state().group(options.id());
         this.log = host.commitLog().group(options.id());
         this.whereabouts = new Whereabouts(options.loop(), host.pool());
+        EventExecutor home = options.loop();
+        this.steps = home == null
+                ? whereabouts
+                : new FollowersPace(whereabouts, home, () -> leadership.followed() != null && !whereabouts.isAside());
         this.delivery = new Delivery(
                 options.syncBeforeAck() ? log::syncedIndex : log::lastIndex,
                 whereabouts,
@@ -121,7 +128,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
         JraftPools.register(options.id());
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
-            new Rings(whereabouts, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
+            new Rings(steps, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
                     .during(() -> life.begin(this::configurationChanged));
         } catch (IllegalStateException | IllegalArgumentException e) {
             quarantine("Raft could not start", e);

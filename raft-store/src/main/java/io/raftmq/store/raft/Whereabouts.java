@@ -81,7 +81,8 @@ final class Whereabouts implements Place {
         }
     }
 
-    private boolean isAside() {
+    /** Whether steps that are asked for now run aside. */
+    boolean isAside() {
         return home == null || replaying || fetching || heldBack || home.isShuttingDown();
     }
 
