@@ -44,7 +44,7 @@ public final class Message {
         topic = builder.topic;
         body = builder.body;
         tag = builder.tag;
-        keys = List.copyOf(builder.keys);
+        keys = builder.keys.isEmpty() ? List.of() : List.copyOf(builder.keys);
         // Not Map.copyOf: the order of the properties is kept as the sender gave it.
         properties = builder.properties.isEmpty()
                 ? Map.of()

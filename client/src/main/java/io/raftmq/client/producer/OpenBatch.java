@@ -96,7 +96,7 @@ final class OpenBatch {
     /** @param codec of {@link BatchHeader}; a small batch is left as it is */
     Batch finish(int codec) {
         int applied = builder.sectionBytes() > COMPRESS_ABOVE ? codec : BatchHeader.CODEC_NONE;
-        Batch batch = new Batch(builder.build(applied), sends, reservedBytes, deadlineNanos, movable);
+        Batch batch = new Batch(builder.buildUnstamped(applied), sends, reservedBytes, deadlineNanos, movable);
         finished.complete(batch);
         return batch;
     }

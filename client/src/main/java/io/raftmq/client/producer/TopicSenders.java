@@ -41,12 +41,11 @@ final class TopicSenders {
 
     /** How many there are, or 0 if the topic has no route yet. The number only grows, unless the topic is made anew. */
     int partitions() {
-        return spread().partitions();
+        return spread(routes.cached(topic)).partitions();
     }
 
-    private Spread spread() {
+    private Spread spread(@Nullable TopicRoute route) {
         Spread known = spread;
-        TopicRoute route = routes.cached(topic);
         if (route == null || (route.uid() == known.uid() && route.partitions().size() <= known.partitions())) {
             return known;
         }
@@ -68,7 +67,7 @@ final class TopicSenders {
 
     /** Chooses a partition and gives the message to its sender. */
     void append(Message message, MessageRecord encoded, int size, PendingSend send) {
-        Spread over = spread();
+        Spread over = spread(routes.peek(topic));
         boolean bound = choice.isBound(message);
         int partition = choice.choose(message, over.partitions(), over.ordered());
         boolean enough = sender(partition).append(encoded, size, send, bound);

@@ -63,6 +63,11 @@ public final class Routes {
         return route;
     }
 
+    /** As {@link #cached}, without a look at the clock: for who has just called that. */
+    public @Nullable TopicRoute peek(String topic) {
+        return topics.get(topic);
+    }
+
     /** Where the leader listens, or null if there is none that is known. */
     public @Nullable Endpoint leader(TopicRoute route, int partition) {
         int nodeId = route.leader(partition);

@@ -177,6 +177,13 @@ public final class RecordBatchBuilder {
      * @param codec of {@link BatchHeader}; one that does not make the section smaller is not applied
      */
     public ByteBuf build(int codec) {
+        ByteBuf batch = buildUnstamped(codec);
+        stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
+        return batch;
+    }
+
+    /** As {@link #build}, but without a CRC until it gets its {@link #stamp}: so a producer goes over the bytes only once. */
+    public ByteBuf buildUnstamped(int codec) {
         int sectionBytes = sectionBytes();
         ByteBuf batch = buffer;
         int applied = BatchHeader.CODEC_NONE;
@@ -214,7 +221,6 @@ public final class RecordBatchBuilder {
         batch.setInt(36, sectionBytes);
         batch.setLong(40, firstBornMs);
         batch.setLong(48, maxBornMs);
-        stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
         return batch;
     }
 
