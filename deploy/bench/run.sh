@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# One measurement against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq key=value...
-# A JSON line is appended to out=FILE. The keys are told in src/core and src/pipe.
+# Measurements against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq key=value... [then key=value...]...
+# A JSON line is appended to out=FILE for each. The keys are told in src/core and src/pipe.
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . peers/env.sh
 peer=$1
@@ -21,4 +21,4 @@ timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP"
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
   -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$peer:$jars/*:$histograms" $main \
   peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null ||
-  { echo "  $peer: this measurement failed; its last words:" >&2 && tail -5 "$PEERS_HOME/client/last-$peer.err" >&2; }
+  { echo "  $peer: a measurement failed; its last words:" >&2 && tail -5 "$PEERS_HOME/client/last-$peer.err" >&2 && exit 1; }

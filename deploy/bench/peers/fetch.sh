@@ -17,7 +17,8 @@ for peer in "$@"; do
   fi
 done
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
-rm -rf "$PEERS_HOME/classes/core"
+rm -rf "$PEERS_HOME/classes/core" "$PEERS_HOME/classes/report"
+javac -nowarn -d "$PEERS_HOME/classes/report" -cp "$RAFTMQ_LIB/*" "$SRC"/report/*.java
 javac -nowarn -d "$PEERS_HOME/classes/core" -cp "$histograms" "$SRC"/core/*.java
 for peer in "$@"; do
   jars=$PEERS_HOME/lib/$peer

@@ -24,9 +24,11 @@ final class Beside {
         d.createTopic(full, parts);
         d.createTopic(topic, parts);
         int stored = count - (int) blast(d, full, size, count);
-        long from = System.nanoTime();
-        long failed = blast(d, topic, size, count);
-        double most = (count - failed) / ((System.nanoTime() - from) / 1e9);
+        double most;
+        try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
+            Warm.up(sender, size);
+            most = Bench.rate(sender, size, 2, IN_FLIGHT);
+        }
         int rate = (int) (most / 2);
         Histogram alone = Bench.histo(), beside = Bench.histo();
         AtomicLong errors = new AtomicLong(), read = new AtomicLong();
@@ -50,6 +52,8 @@ final class Beside {
         Bench.lat("alone", alone);
         Bench.lat("beside", beside);
         Bench.res.put("besideRatio", ratio(beside, alone));
+        d.deleteTopic(full);
+        d.deleteTopic(topic);
     }
 
     /** How many times a p99 is another one. */

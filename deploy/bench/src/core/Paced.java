@@ -54,7 +54,7 @@ final class Paced {
         d.deleteTopic(topic);
     }
 
-    /** Sends, and receives if there are options for a receiver. */
+    /** Sends, and receives if there are options for a receiver, which is warmed up first. */
     void measure(Map<String, String> receiving) throws Exception {
         int total = rate * (secs + warm), from = rate * warm;
         boolean e2e = receiving != null;
@@ -70,9 +70,9 @@ final class Paced {
                 got.incrementAndGet();
             }
         });
-        try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
+        try (receiver; Driver.Sender sender = driver.sender(topic, Bench.opt)) {
             if (e2e) awaitAssigned(sender, probes);
-            long sent = Warm.up(sender, size);
+            long sent = e2e ? Warm.up(sender, size) : 0;
             for (int k = 0; e2e && warmed.get() < sent && k < 6000; k++) Thread.sleep(10);
             long t0 = System.nanoTime() + 50_000_000L;
             long step = rate > ONE_BY_ONE ? 1_000_000L : 1;
@@ -94,7 +94,6 @@ final class Paced {
             while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
             seconds = Bench.end(acked.get());
         }
-        if (receiver != null) receiver.close();
     }
 
     /** The consumer group must be assigned before the clock starts: a probe of every partition, until all are read. */

@@ -55,5 +55,6 @@ final class Push {
         Bench.res.put("msgPerS", rates.get(rates.size() / 2));
         Bench.res.put("msgPerSMin", rates.get(0));
         Bench.res.put("msgPerSMax", rates.get(rates.size() - 1));
+        d.deleteTopic(topic);
     }
 }

@@ -31,12 +31,12 @@ final class Warm {
         Bench.res.put("compilerCpuS", Proc.compilers(Bench.pids.values()));
     }
 
-    /** This client, and the brokers for what it has them do, for 40 s at most. Answers how many messages that took. */
+    /** This client, and the brokers for what it has them do, in turns that begin within 15 s. Answers how many messages that took. */
     static long up(Driver.Sender sender, int size) throws Exception {
         List<Long> all = new ArrayList<>(Bench.pids.values());
         all.add(ProcessHandle.current().pid());
         AtomicLong sent = new AtomicLong();
-        for (long end = System.nanoTime() + 40_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
+        for (long end = System.nanoTime() + 15_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
         return sent.get();
     }
 
@@ -44,7 +44,8 @@ final class Warm {
     private static boolean turn(Driver.Sender sender, int size, Collection<Long> jvms, AtomicLong sent) throws Exception {
         long begin = System.nanoTime();
         double before = Proc.compilers(jvms);
-        for (int inflight : ON_THEIR_WAY) {
+        for (int wished : ON_THEIR_WAY) {
+            int inflight = Math.max(wished, Bench.i("batch", 1)); // a batch that is made by hand leaves only when it is full
             int count = Math.max(256, 4 * inflight);
             for (long end = System.nanoTime() + 1_000_000_000L; System.nanoTime() < end; sent.addAndGet(count)) {
                 Bench.blast(sender, (stamp, seq) -> Bench.payload(size, stamp, SEQUENCE), count, 1, inflight, null, new AtomicLong());

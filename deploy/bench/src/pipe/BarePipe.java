@@ -74,7 +74,10 @@ public final class BarePipe {
                 "-cp", System.getProperty("java.class.path"), "peers.PipeServer", dir.resolve("log" + servers.size()).toString(),
                 String.valueOf(batch)));
         for (int follower : followers) command.add(String.valueOf(follower));
-        Process server = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        ProcessBuilder how = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        // Its buffer lies in huge pages, as that of RaftMQ's log does: a ceiling has whatever a broker has.
+        how.environment().put("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
+        Process server = how.start();
         servers.add(server);
         return Integer.parseInt(new BufferedReader(new InputStreamReader(server.getInputStream())).readLine());
     }

@@ -1,3 +1,5 @@
+package peers;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
@@ -20,6 +22,8 @@ public final class Report {
             new Figure("e2eP50ms", "until received, p50 ms", false),
             new Figure("e2eP99ms", "until received, p99 ms", false),
             new Figure("longestGapMs", "longest time without an acknowledgement, ms", false),
+            new Figure("failedSends", "sends that failed meanwhile", false),
+            new Figure("ackedThenLost", "acknowledged and not read back", false),
             new Figure("mostPerS", "the most that producers send, messages a second", true),
             new Figure("aloneP99ms", "half of that, until acknowledged, p99 ms", false),
             new Figure("besideP99ms", "... with readers beside, p99 ms", false),
@@ -43,12 +47,13 @@ public final class Report {
             new Figure("fullE2eP50ms", "with them: until received, p50 ms", false),
             new Figure("restartSeconds", "from a node's start until it serves, s", false),
             new Figure("errors", "failed sends", false),
+            new Figure("incomplete", "messages that had come when the time was over", true),
             new Figure("duplicates", "messages that came again", false),
             new Figure("serverCpuSPerM", "CPU seconds of all servers a million", false),
             new Figure("clientCpuSPerM", "CPU seconds of the client a million", false),
-            new Figure("rssMiB", "RSS of all servers, MiB", false),
             new Figure("rssPerNodeMiB", "RSS of a server, MiB", false),
-            new Figure("otherCpuS", "CPU seconds of anything else meanwhile", false));
+            new Figure("otherCpuS", "CPU seconds of anything else meanwhile", false),
+            new Figure("stealS", "CPU seconds that the host took away", false));
 
     private static final Map<String, String> DURABILITY = Map.of(
             "pipe", "no broker: bytes appended to three files, acknowledged when synced on a majority; what the machine allows",
@@ -56,26 +61,11 @@ public final class Report {
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
             "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
 
-    /** Values of one figure, smallest first. */
-    private record Spread(List<Double> values) {
-        double median() {
-            return (values.get((values.size() - 1) / 2) + values.get(values.size() / 2)) / 2;
-        }
-
-        String text() {
-            return values.size() == 1
-                    ? number(median())
-                    : number(values.get(0)) + " / **" + number(median()) + "** / " + number(values.get(values.size() - 1));
-        }
-    }
-
     /** What ran -> who -> which figure -> its values. */
     private final Map<String, Map<String, Map<String, List<Double>>>> runs = new LinkedHashMap<>();
 
-    /** What was sent as fast as it went -> round -> who -> messages a second. */
-    private final Map<String, Map<Integer, Map<String, Double>>> rates = new LinkedHashMap<>();
-
-    private int failed;
+    private final List<JsonNode> measured = new ArrayList<>();
+    private final List<String> failed = new ArrayList<>();
 
     public static void main(String[] files) throws Exception {
         Report report = new Report();
@@ -90,7 +80,7 @@ public final class Report {
 
     private void add(JsonNode run) {
         if (run.has("failed")) {
-            failed++;
+            failed.add(run.path("peer").asText() + ", round " + run.path("round") + ", " + run.path("label").asText());
             return;
         }
         Map<String, List<Double>> figures = runs.computeIfAbsent(
@@ -103,37 +93,17 @@ public final class Report {
             }
         }
         figures.values().forEach(Collections::sort);
-        if (run.path("mode").asText().equals("load")) {
-            rates.computeIfAbsent(run.path("label").asText(), label -> new LinkedHashMap<>())
-                    .computeIfAbsent(run.path("round").asInt(), round -> new LinkedHashMap<>())
-                    .put(run.path("peer").asText(), run.path("msgPerS").asDouble());
-        }
+        measured.add(run);
     }
 
-    /** RaftMQ's rate against the pipe's and the best peer's of the same round, of each round that has both. */
-    private String ratios(String begin, String between, String end) {
-        StringBuilder text = new StringBuilder();
-        rates.forEach((label, rounds) -> {
-            String pipe = ratio(rounds, List.of("pipe")), peer = ratio(rounds, List.of("kafka", "rocketmq"));
-            if (!(pipe + peer).equals("--")) {
-                text.append(begin).append(label).append(between).append(pipe).append(between).append(peer).append(end);
-            }
-        });
-        return text.toString();
-    }
-
-    private static String ratio(Map<Integer, Map<String, Double>> rounds, List<String> others) {
-        List<Double> ratios = rounds.values().stream()
-                .filter(rates -> rates.containsKey("raftmq") && others.stream().anyMatch(rates::containsKey))
-                .map(rates -> rates.get("raftmq")
-                        / others.stream().mapToDouble(other -> rates.getOrDefault(other, 0.0)).max().orElseThrow())
-                .sorted()
-                .toList();
-        return ratios.isEmpty() ? "-" : new Spread(ratios).text();
+    private static String row(List<String> cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
     }
 
     private String markdown(String settings) {
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder("### Goals\n\n" + row(Goals.HEAD) + "|---|---|---|---|\n");
+        Goals.judge(measured).forEach(goal -> text.append(row(goal)));
+        text.append('\n');
         runs.forEach((label, peers) -> {
             text.append("### ").append(label).append("\n\n| |");
             peers.keySet().forEach(peer -> text.append(' ').append(peer).append(" |"));
@@ -151,13 +121,6 @@ public final class Report {
             }
             text.append('\n');
         });
-        String ratios = ratios("| ", " | ", " |\n");
-        if (!ratios.isEmpty()) {
-            text.append("### RaftMQ's messages a second, as a multiple of others' of the same round\n\n")
-                    .append("| | the bare pipe | the best peer |\n|---|---|---|\n")
-                    .append(ratios)
-                    .append('\n');
-        }
         return text.append(foot(settings, "- ", "\n")).toString();
     }
 
@@ -174,9 +137,8 @@ public final class Report {
                 .append(Runtime.version().feature())
                 .append(", clusters and client on one machine, one cluster at a time")
                 .append(end);
-        return failed == 0
-                ? text.toString()
-                : text.append(begin).append(failed).append(" measurements failed and are left out").append(end).toString();
+        failed.forEach(which -> text.append(begin).append("failed, and left out: ").append(which).append(end));
+        return text.toString();
     }
 
     private String html(String settings) {
@@ -185,19 +147,17 @@ public final class Report {
                 + "h2{margin:2rem 0 .3rem}h3{margin:.8rem 0 .1rem;font-size:.95rem;font-weight:600}"
                 + ".raftmq{fill:#2a6f4e}.kafka{fill:#9aa3ad}.rocketmq{fill:#c79a5b}.pipe{fill:#c9ced4}text{font-size:13px}"
                 + "td,th{padding:.1rem .8rem;text-align:left}line{stroke:#222;stroke-width:1.5}</style><h1>Side by side</h1>");
+        page.append("<h2>Goals</h2><table><tr><th>").append(String.join("<th>", Goals.HEAD));
+        for (List<String> goal : Goals.judge(measured)) {
+            page.append("<tr><td>").append(String.join("<td>", goal).replaceAll("\\*\\*([^*]*)\\*\\*", "<b>$1</b>"));
+        }
+        page.append("</table>");
         runs.forEach((label, peers) -> {
             page.append("<h2>").append(label).append("</h2>");
             for (Figure figure : FIGURES) {
                 chart(page, figure, peers);
             }
         });
-        String ratios = ratios("<tr><td>", "<td>", "").replaceAll("\\*\\*([^*]*)\\*\\*", "<b>$1</b>");
-        if (!ratios.isEmpty()) {
-            page.append("<h2>RaftMQ's messages a second, as a multiple of others' of the same round</h2>")
-                    .append("<table><tr><th><th>the bare pipe<th>the best peer")
-                    .append(ratios)
-                    .append("</table>");
-        }
         return page.append("<ul>")
                 .append(foot(settings, "<li>", "</li>"))
                 .append("</ul>")
@@ -233,14 +193,10 @@ public final class Report {
                                 + "<line x1=%.1f x2=%.1f y1=%d y2=%d></line><text x=%.1f y=%d>%s</text>",
                         y + 16, peer.getKey(), peer.getKey(), y + 3, spread.median() * scale,
                         80 + values.get(0) * scale, 80 + values.get(values.size() - 1) * scale, y + 12, y + 12,
-                        88 + most * scale, y + 16, number(spread.median())));
+                        88 + most * scale, y + 16, Spread.number(spread.median())));
             }
             row++;
         }
         page.append("</svg>");
-    }
-
-    private static String number(double value) {
-        return String.format(Locale.ROOT, Math.abs(value) >= 100 ? "%,.0f" : Math.abs(value) >= 10 ? "%.1f" : "%.2f", value);
     }
 }

@@ -1,0 +1,143 @@
+package peers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+
+/**
+ * What RaftMQ aims at, held against a run. A ratio is taken within each round, since the machine's speed changes between them,
+ * and the median of the rounds decides. A goal that the run did not measure is left out.
+ */
+final class Goals {
+    static final List<String> HEAD = List.of("what", "goal", "measured", "");
+
+    private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
+    private static final String PIPE = "pipe", KAFKA = "kafka", PEERS = "kafka|rocketmq";
+
+    /** A figure of one round's measurements; NaN if they do not have it. */
+    private interface Reading extends ToDoubleFunction<List<JsonNode>> {
+        default Reading over(Reading other) {
+            return round -> applyAsDouble(round) / other.applyAsDouble(round);
+        }
+    }
+
+    /** The measurements that {@code compare} gave this label. */
+    private record Workload(String label) {
+        Reading ours(String figure) {
+            return round -> values(round, "raftmq", figure).findFirst().orElse(Double.NaN);
+        }
+
+        Reading overMostOf(String who, String figure) {
+            return ours(figure).over(round -> values(round, who, figure).max().orElse(Double.NaN));
+        }
+
+        Reading overLeastOf(String who, String figure) {
+            return ours(figure).over(round -> values(round, who, figure).min().orElse(Double.NaN));
+        }
+
+        private DoubleStream values(List<JsonNode> round, String who, String figure) {
+            return round.stream()
+                    .filter(run -> run.path("label").asText().equals(label) && run.path("peer").asText().matches(who))
+                    .filter(run -> run.has(figure))
+                    .mapToDouble(run -> run.path(figure).asDouble());
+        }
+    }
+
+    private final Collection<List<JsonNode>> rounds;
+    private final List<List<String>> rows = new ArrayList<>();
+
+    private Goals(List<JsonNode> runs) {
+        rounds = runs.stream().collect(Collectors.groupingBy(run -> run.path("round").asInt())).values();
+    }
+
+    /** A row for each goal, with the cells of {@link #HEAD}. */
+    static List<List<String>> judge(List<JsonNode> runs) {
+        Goals goals = new Goals(runs);
+        goals.throughput();
+        goals.latency("1,000");
+        goals.latency("5,000");
+        goals.reading();
+        goals.atMost(1000, "leader killed: longest gap, ms", new Workload("leader killed at 1,000 a second").ours("longestGapMs"));
+        goals.partitions();
+        goals.backlog();
+        goals.atMost(0, "messages that failed or were lost, in all rounds together", round -> mishaps(runs));
+        return goals.rows;
+    }
+
+    private static double mishaps(List<JsonNode> runs) {
+        return runs.stream()
+                .filter(run -> run.path("peer").asText().equals("raftmq"))
+                .mapToDouble(run -> run.path("errors").asLong() + run.path("failedSends").asLong()
+                        + run.path("neverAnswered").asLong() + run.path("ackedThenLost").asLong()
+                        + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0))
+                .reduce(Double::sum)
+                .orElse(Double.NaN);
+    }
+
+    private void throughput() {
+        Workload full = new Workload("1 KiB, 8 partitions, 4096 in flight");
+        atLeast(0.5, "1 KiB: rate against the pipe's", full.overMostOf(PIPE, RATE));
+        atLeast(4, "1 KiB: rate against Kafka's", full.overMostOf(KAFKA, RATE));
+        atMost(6, "1 KiB: servers' CPU seconds a million", full.ours(CPU));
+        atLeast(0.35, "1 partition: rate against the pipe's", new Workload("1 KiB, 1 partition, 4096 in flight").overMostOf(PIPE, RATE));
+        atLeast(3, "128 B: rate against Kafka's", new Workload("128 B, 8 partitions, 4096 in flight").overMostOf(KAFKA, RATE));
+        atLeast(4, "256 in flight: rate against the best peer's", new Workload("1 KiB, 8 partitions, 256 in flight").overMostOf(PEERS, RATE));
+    }
+
+    private void latency(String rate) {
+        Workload paced = new Workload("1 KiB, " + rate + " a second");
+        atMost(1, rate + " a second: acknowledged, p50 ms", paced.ours("sendP50ms"));
+        atMost(1.5, rate + " a second: received, p50 ms", paced.ours("e2eP50ms"));
+        atMost(1.0 / 3, rate + " a second: acknowledged, p99 against the best peer's", paced.overLeastOf(PEERS, "sendP99ms"));
+        atMost(1.0 / 3, rate + " a second: received, p99 against the best peer's", paced.overLeastOf(PEERS, "e2eP99ms"));
+    }
+
+    private void reading() {
+        Workload catchUp = new Workload("catch-up of 1 KiB, 8 partitions");
+        atLeast(1, "catch-up: rate against Kafka's", catchUp.overMostOf(KAFKA, RATE));
+        atMost(1, "catch-up: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, CPU));
+        atMost(1.2, "catch-up: producers' p99 against without", new Workload("half the most, and readers beside").ours("besideRatio"));
+        atLeast(100_000, "shared push consumption, messages a second", new Workload("shared push consumption, 1 KiB, 8 partitions").ours(RATE));
+    }
+
+    private void partitions() {
+        atLeast(0.7, "100 partitions: rate against that of 8", rateWith(100).over(rateWith(8)));
+        atLeast(0.7, "1,000 partitions: rate against that of 8", rateWith(1000).over(rateWith(8)));
+        Workload many = new Workload("1000 partitions");
+        atMost(5000, "1,000 partitions: created, ms", many.ours("createMs"));
+        atMost(30, "1,000 partitions: at rest, percent of a core", many.ours("idleServerCpuPercent"));
+        atMost(1024, "1,000 partitions: RSS of a node, MiB", many.ours("rssPerNodeMiB"));
+    }
+
+    private static Reading rateWith(int partitions) {
+        return new Workload("1 KiB, " + partitions + " partitions of a new cluster, 4096 in flight").ours(RATE);
+    }
+
+    private void backlog() {
+        Workload backlog = new Workload("a backlog of 100000000");
+        atMost(1.2, "backlog of 100 million: acknowledged, p99 against without", backlog.ours("backlogSendRatio"));
+        atMost(1.2, "backlog of 100 million: received, p99 against without", backlog.ours("backlogE2eRatio"));
+        atMost(10, "backlog of 100 million: a node's restart, s", backlog.ours("restartSeconds"));
+    }
+
+    private void atLeast(double bound, String what, Reading reading) {
+        row(what, true, bound, reading);
+    }
+
+    private void atMost(double bound, String what, Reading reading) {
+        row(what, false, bound, reading);
+    }
+
+    private void row(String what, boolean moreIsBetter, double bound, Reading reading) {
+        Spread measured = new Spread(rounds.stream().map(reading::applyAsDouble).filter(Double::isFinite).toList());
+        if (!measured.values().isEmpty()) {
+            boolean reached = moreIsBetter ? measured.median() >= bound : measured.median() <= bound;
+            String goal = (moreIsBetter ? "at least " : "at most ") + Spread.number(bound);
+            rows.add(List.of(what, goal, measured.text(), reached ? "reached" : "**missed**"));
+        }
+    }
+}
