@@ -41,14 +41,17 @@ final class GroupSnapshots implements SnapshotStorage {
     private final Whereabouts whereabouts;
     private volatile SnapshotMark mark;
     private volatile @Nullable Planned planned;
+    /** Where the last trim that began will leave the mark. */
+    private GroupConfiguration announced = SnapshotMark.NONE.lastIncluded();
+
     private boolean resumed;
 
-    /** The mark to write at JRaft's next save, and whether it must be on disk at its end. */
     private static final long FIRST_ENTRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final AtomicInteger offers = new AtomicInteger();
     private volatile long lastOfferEndedNanos = System.nanoTime() - FIRST_ENTRY_NANOS;
 
+    /** The mark to write at JRaft's next save, and whether it must be on disk at its end. */
     private record Planned(GroupConfiguration lastIncluded, boolean flush) {}
 
     /**
@@ -88,6 +91,15 @@ final class GroupSnapshots implements SnapshotStorage {
 
     /** Decides what JRaft's next save will write: everything up to {@code index} is let go of. */
     void plan(long index, boolean flush) {
+        planned = new Planned(lastIncludedAt(index), flush);
+    }
+
+    /** Everything up to {@code index}, which the state holds, is about to go: nobody who is offered the state may count on it. */
+    synchronized void announce(long index) {
+        announced = lastIncludedAt(index);
+    }
+
+    private GroupConfiguration lastIncludedAt(long index) {
         long term = log.term(index);
         GroupConfiguration inForce = configurations
                 .at(index)
@@ -95,10 +107,8 @@ final class GroupSnapshots implements SnapshotStorage {
         if (term == 0) {
             throw new IllegalStateException(group + ": entry " + index + " is not in the log");
         }
-        planned = new Planned(
-                new GroupConfiguration(
-                        index, term, inForce.voters(), inForce.learners(), inForce.oldVoters(), inForce.oldLearners()),
-                flush);
+        return new GroupConfiguration(
+                index, term, inForce.voters(), inForce.learners(), inForce.oldVoters(), inForce.oldLearners());
     }
 
     /**
@@ -169,7 +179,10 @@ final class GroupSnapshots implements SnapshotStorage {
             return resuming();
         }
         // The mark before the state, so that the state is never behind it.
-        SnapshotMeta offered = mark.toMeta();
+        SnapshotMark present = mark;
+        SnapshotMeta offered = announced.index() > present.index()
+                ? announced.toSnapshotMeta(announced.index(), announced.term())
+                : present.toMeta();
         StateExport export = new StateExport(state.snapshot());
         offers.incrementAndGet();
         return new OfferedSnapshot(address, offered, export, () -> {

@@ -70,13 +70,12 @@ final class Trimmer {
 
     /** Does what is wanted and possible now. Cheap when there is nothing to do. May wait for who is sending entries. */
     void proceed() {
-        if (canProceed() && running.compareAndSet(false, true)) {
+        if (canTrimTo(wanted.get() - 1) && running.compareAndSet(false, true)) {
             pool.execute(this::run);
         }
     }
 
-    private boolean canProceed() {
-        long target = wanted.get() - 1;
+    private boolean canTrimTo(long target) {
         return target > snapshots.mark().index()
                 && target <= state.appliedIndex()
                 && node.getNodeState().isActive()
@@ -110,8 +109,9 @@ final class Trimmer {
 
     private void run() {
         try {
-            if (canProceed()) {
-                trimTo(wanted.get() - 1);
+            long target = wanted.get() - 1;
+            if (canTrimTo(target)) {
+                trimTo(target);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -127,6 +127,11 @@ final class Trimmer {
             store.flushIfRoom();
         }
         if (state.flushedAppliedIndex() < target) {
+            return;
+        }
+        // In this order: who is offered the state from now on begins behind the target, and who was before is seen.
+        snapshots.announce(target);
+        if (isHeld(target)) {
             return;
         }
         if (target - 1 > snapshots.mark().index()) {
