@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "Starts three nodes, sends to them without a pause, and takes leaders away, one after the other. Of each it is",
             "measured how long its partitions acknowledged nothing."
         },
-        footer = {"", "The last line is: samples=N killed_p99_ms=M frozen_p99_ms=M isolated_p99_ms=M partitions=P"})
+        footer = {"", "The last line is: samples=N killed_p99_ms=M frozen_p99_ms=M ... deaf_p99_ms=M partitions=P"})
 public final class Failover implements Callable<Integer> {
     private static final int NODES = 3;
 
@@ -50,7 +50,8 @@ public final class Failover implements Callable<Integer> {
             names = "--losses",
             split = ",",
             paramLabel = "KIND",
-            description = "killed, frozen, isolated; default: all")
+            description =
+                    "killed, frozen, isolated, mute (its peers do not hear it), deaf (it does not hear them); default: all")
     private List<String> losses =
             Arrays.stream(LeaderLoss.values()).map(LeaderLoss::text).toList();
 
@@ -75,7 +76,7 @@ public final class Failover implements Callable<Integer> {
         boolean networked = Network.available();
         List<LeaderLoss> kinds = losses.stream()
                 .map(LeaderLoss::of)
-                .filter(kind -> networked || kind != LeaderLoss.ISOLATED)
+                .filter(kind -> networked || !kind.needsNetwork())
                 .toList();
         Path directory = Files.createTempDirectory("raftmq-failover-");
         Map<LeaderLoss, List<Long>> measured = new TreeMap<>();

@@ -1,7 +1,7 @@
 package io.raftmq.chaos.failover;
 
 import io.raftmq.chaos.cluster.ProcessCluster;
-import io.raftmq.chaos.network.Network;
+import io.raftmq.chaos.network.Links;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -35,19 +35,37 @@ public enum LeaderLoss {
     ISOLATED {
         @Override
         void take(ProcessCluster cluster, int node) {
-            Network network = cluster.network().orElseThrow();
-            network.links().peersOf(node).forEach(peer -> network.links().part(node, peer));
+            MUTE.take(cluster, node);
+            DEAF.take(cluster, node);
         }
-
+    },
+    /** Isolated on one side: what it sends does not reach its peers. */
+    MUTE {
         @Override
-        void giveBack(ProcessCluster cluster, int node) {
-            cluster.network().orElseThrow().healAndReset();
+        void take(ProcessCluster cluster, int node) {
+            Links links = cluster.network().orElseThrow().links();
+            links.peersOf(node).forEach(peer -> links.cut(node, peer));
+        }
+    },
+    /** Isolated on the other side: what its peers send does not reach it, and they still hear it. */
+    DEAF {
+        @Override
+        void take(ProcessCluster cluster, int node) {
+            Links links = cluster.network().orElseThrow().links();
+            links.peersOf(node).forEach(peer -> links.cut(peer, node));
         }
     };
 
     abstract void take(ProcessCluster cluster, int node);
 
-    abstract void giveBack(ProcessCluster cluster, int node);
+    /** Heals the network, unless the loss is of another kind. */
+    void giveBack(ProcessCluster cluster, int node) {
+        cluster.network().orElseThrow().healAndReset();
+    }
+
+    boolean needsNetwork() {
+        return this != KILLED && this != FROZEN;
+    }
 
     /** As users write it. */
     public String text() {
