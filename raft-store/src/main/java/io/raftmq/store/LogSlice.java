@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 
 /**
  * A record's payload where it lies in a segment. The segment is not deleted while a slice of it is open. The CRC32C of
- * the record was checked when the slice was made (once per record while it stays cached as checked).
+ * the record was checked when the slice was made, or at most ten seconds before.
  */
 public interface LogSlice extends AutoCloseable {
     /** The segment's channel: read it by position only. */

@@ -6,6 +6,7 @@ import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
+import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.RaftGroup;
 import java.io.EOFException;
@@ -49,6 +50,10 @@ final class BatchSieve {
         ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(entry.length());
         try {
             read(entry, bytes);
+            // What does not pass reaches no consumer, who would find the damage.
+            if (!EntryParts.isIntact(bytes.nioBuffer())) {
+                throw new DamagedEntryException("entry " + entry.raftIndex() + " has changed since it was checked");
+            }
             sift(entry, bytes.nioBuffer(), passing);
         } finally {
             bytes.release();

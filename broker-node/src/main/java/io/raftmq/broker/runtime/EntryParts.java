@@ -91,11 +91,20 @@ final class EntryParts {
             }
         }
         batch.flip();
-        BatchHeader header = BatchHeader.read(batch, 0);
-        if (header.totalBytes() != batch.limit() || !header.crcMatches(batch, 0)) {
+        if (!isIntact(batch)) {
             throw new MalformedException("entry " + body.raftIndex() + " does not hold the batch it should");
         }
         return batch;
+    }
+
+    /** Whether the buffer holds one whole batch, as its producer sent it. */
+    static boolean isIntact(ByteBuffer batch) {
+        try {
+            BatchHeader header = BatchHeader.read(batch, 0);
+            return header.totalBytes() == batch.limit() && header.crcMatches(batch, 0);
+        } catch (MalformedException noBatch) {
+            return false;
+        }
     }
 
     private static SliceRegion region(QueueEntry batch, LogSlice slice) throws IOException {

@@ -4,7 +4,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.raftmq.broker.partition.QueueEntry;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +35,24 @@ class EntryPartsTest {
         assertThat(EntryParts.recent(List.of(batch(7, 5, 5), batch(7, 11, 6), batch(8, 0, 5)), group))
                 .extracting(part -> ((ByteBuf) part).toString(US_ASCII))
                 .containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void aBatchWithAnyByteChangedIsNotIntact() {
+        RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
+        builder.append(MessageRecord.ofBody(1, new byte[10]));
+        ByteBuf built = builder.build(BatchHeader.CODEC_NONE);
+        byte[] batch = ByteBufUtil.getBytes(built);
+        built.release();
+
+        assertThat(EntryParts.isIntact(ByteBuffer.wrap(batch))).isTrue();
+        for (int at = 0; at < batch.length; at++) {
+            byte[] changed = batch.clone();
+            changed[at] ^= 1;
+            assertThat(EntryParts.isIntact(ByteBuffer.wrap(changed)))
+                    .as("byte " + at)
+                    .isFalse();
+        }
     }
 
     @Test

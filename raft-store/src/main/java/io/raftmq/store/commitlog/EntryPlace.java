@@ -9,4 +9,9 @@ package io.raftmq.store.commitlog;
  * @param place its packed place, or -1 when the segment's sidecar has it
  * @param ordinal its number in that sidecar
  */
-record EntryPlace(Segment segment, long index, long term, long place, int ordinal) {}
+record EntryPlace(Segment segment, long index, long term, long place, int ordinal) {
+
+    boolean isInSidecar() {
+        return place == -1;
+    }
+}

@@ -1,17 +1,12 @@
 package io.raftmq.store.commitlog;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.LogSlice;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A slice that keeps its segment's file until it is closed. */
 final class HeldSlice implements LogSlice {
-    private static final int PIECE = 64 << 10;
-
     private final Segment segment;
     private final long position;
     private final int length;
@@ -43,22 +38,8 @@ final class HeldSlice implements LogSlice {
 
     @Override
     public void load(int offset, int bytes) throws IOException {
-        if (atHand) {
-            return;
-        }
-        ByteBuf piece = PooledByteBufAllocator.DEFAULT.directBuffer(Math.min(bytes, PIECE));
-        try {
-            int read = 0;
-            while (read < bytes) {
-                int now = piece.clear()
-                        .writeBytes(channel(), position + offset + read, Math.min(piece.capacity(), bytes - read));
-                if (now < 0) {
-                    throw new EOFException("the segment ends within a record that was checked before");
-                }
-                read += now;
-            }
-        } finally {
-            piece.release();
+        if (!atHand) {
+            PageCache.load(channel(), position + offset, bytes);
         }
     }
 

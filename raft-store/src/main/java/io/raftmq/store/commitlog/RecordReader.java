@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads entries by position and verifies them. Thread-safe. */
@@ -17,7 +20,7 @@ final class RecordReader {
 
     private final Sealer sealer;
     private final Executor background;
-    private final CheckedPlaces checked = new CheckedPlaces();
+    private final CheckedPlaces checked = new CheckedPlaces(System::nanoTime);
 
     RecordReader(Sealer sealer, Executor background) {
         this.sealer = sealer;
@@ -25,37 +28,58 @@ final class RecordReader {
     }
 
     LogRecord read(GroupIndex index, long entry) {
-        Found found = find(index, entry);
-        try {
-            return new LogRecord(found.kind, entry, found.header.term(), found.payload.asReadOnlyBuffer());
-        } finally {
-            found.segment.release();
-        }
+        return find(index, entry, RecordReader::record);
     }
 
     LogSlice slice(GroupIndex index, long entry) {
-        EntryPlace place = hold(index, entry);
-        Segment segment = place.segment();
-        long known = place.place();
-        if (known > 0 && checked.contains(segment.start() + EntryTable.offset(known))) {
-            return new HeldSlice(
-                    segment, EntryTable.offset(known) + RecordHeader.BYTES, EntryTable.length(known), false);
-        }
-        segment.release();
-        Found found = find(index, entry);
-        checked.add(found.segment.start() + found.offset);
-        return new HeldSlice(found.segment, found.offset + RecordHeader.BYTES, found.header.length(), true);
+        return find(index, entry, this::checkedSlice);
     }
 
-    /** The entry, verified, with its segment held. */
-    private Found find(GroupIndex index, long entry) {
+    private static @Nullable LogRecord record(Spot spot) throws IOException {
+        boolean small = spot.length <= READ_AT_ONCE;
+        ByteBuffer bytes = spot.read(0, RecordHeader.BYTES + (small ? spot.length : 0));
+        RecordHeader header = spot.headerIn(bytes);
+        LogRecord.Kind kind = header == null ? null : KindCode.kind(header.kind());
+        if (header == null || kind == null) {
+            return null;
+        }
+        ByteBuffer payload =
+                small ? bytes.slice(RecordHeader.BYTES, spot.length) : spot.read(RecordHeader.BYTES, spot.length);
+        return Checksums.of(payload) == header.payloadCrc()
+                ? new LogRecord(kind, header.index(), header.term(), payload.asReadOnlyBuffer())
+                : null;
+    }
+
+    private @Nullable LogSlice checkedSlice(Spot spot) throws IOException {
+        long position = spot.segment().start() + spot.offset;
+        boolean known = checked.contains(position);
+        // A sidecar's places have no checksum: a wrong one may be that of another record, which was checked.
+        boolean intact = known ? !spot.entry.isInSidecar() || spot.header() != null : isIntact(spot);
+        if (!intact || !spot.segment().hold()) {
+            return null;
+        }
+        if (!known) {
+            checked.add(position);
+        }
+        return new HeldSlice(spot.segment(), spot.offset + RecordHeader.BYTES, spot.length, !known);
+    }
+
+    private static boolean isIntact(Spot spot) throws IOException {
+        if (spot.length <= READ_AT_ONCE) {
+            return record(spot) != null;
+        }
+        RecordHeader header = spot.header();
+        return header != null && KindCode.kind(header.kind()) != null && spot.payloadCrc() == header.payloadCrc();
+    }
+
+    private <T> T find(GroupIndex index, long entry, Reading<T> reading) {
         EntryPlace place = hold(index, entry);
         Segment segment = place.segment();
-        Found found = null;
+        T found;
         try {
-            found = load(index.group(), place);
-            if (found == null && place.place() == -1 && repaired(segment)) {
-                found = load(index.group(), place);
+            found = load(index.group(), place, reading);
+            if (found == null && place.isInSidecar() && repaired(segment)) {
+                found = load(index.group(), place, reading);
             }
         } catch (IOException e) {
             // As bad as damage for this entry, and nothing to the others.
@@ -64,9 +88,7 @@ final class RecordReader {
             lost.initCause(e);
             throw lost;
         } finally {
-            if (found == null) {
-                segment.release();
-            }
+            segment.release();
         }
         if (found == null) {
             throw new DamagedEntryException(name(index, entry) + " is damaged in " + Segment.name(segment.start()));
@@ -86,9 +108,9 @@ final class RecordReader {
         }
     }
 
-    private @Nullable Found load(GroupId group, EntryPlace entry) throws IOException {
+    private static <T> @Nullable T load(GroupId group, EntryPlace entry, Reading<T> reading) throws IOException {
         Segment segment = entry.segment();
-        long place = entry.place() == -1 ? inSidecar(segment, entry.ordinal()) : entry.place();
+        long place = entry.isInSidecar() ? inSidecar(segment, entry.ordinal()) : entry.place();
         long offset = EntryTable.offset(place);
         int length = EntryTable.length(place);
         if (place == EntryTable.LOST
@@ -97,33 +119,7 @@ final class RecordReader {
                 || offset + RecordHeader.size(length) > segment.end()) {
             return null;
         }
-        boolean small = length <= READ_AT_ONCE;
-        ByteBuffer bytes = ByteBuffer.allocate(RecordHeader.BYTES + (small ? length : 0));
-        segment.read(bytes, offset);
-        RecordHeader header = RecordHeader.decode(bytes, 0, segment.header().salt(), offset);
-        if (header == null || !names(header, group, entry) || header.length() != length) {
-            return null;
-        }
-        ByteBuffer payload;
-        if (small) {
-            payload = bytes.slice(RecordHeader.BYTES, length);
-        } else {
-            payload = ByteBuffer.allocate(length);
-            segment.read(payload, offset + RecordHeader.BYTES);
-            payload.flip();
-        }
-        LogRecord.Kind kind = KindCode.kind(header.kind());
-        return kind == null || Checksums.of(payload) != header.payloadCrc()
-                ? null
-                : new Found(segment, kind, header, offset, payload);
-    }
-
-    private static boolean names(RecordHeader header, GroupId group, EntryPlace entry) {
-        return (header.type() == RecordHeader.ENTRY || header.type() == RecordHeader.MOVED)
-                && header.index() == entry.index()
-                && header.term() == entry.term()
-                && header.topicUid() == group.topicUid()
-                && header.partition() == group.partition();
+        return reading.at(new Spot(group, entry, offset, length));
     }
 
     private static long inSidecar(Segment segment, int ordinal) {
@@ -145,5 +141,63 @@ final class RecordReader {
         return index.group() + ": entry " + entry;
     }
 
-    private record Found(Segment segment, LogRecord.Kind kind, RecordHeader header, long offset, ByteBuffer payload) {}
+    /** What is made of an entry while its segment is held. */
+    private interface Reading<T> {
+
+        /** Null if the entry does not lie there, or is damaged. */
+        @Nullable
+        T at(Spot spot) throws IOException;
+    }
+
+    /** Where an entry's record is said to begin in its segment, and how long its payload is said to be. */
+    private record Spot(GroupId group, EntryPlace entry, long offset, int length) {
+
+        Segment segment() {
+            return entry.segment();
+        }
+
+        ByteBuffer read(int from, int bytes) throws IOException {
+            ByteBuffer read = ByteBuffer.allocate(bytes);
+            segment().read(read, offset + from);
+            return read.flip();
+        }
+
+        /** Null unless it is intact, and this entry's. */
+        @Nullable
+        RecordHeader header() throws IOException {
+            return headerIn(read(0, RecordHeader.BYTES));
+        }
+
+        @Nullable
+        RecordHeader headerIn(ByteBuffer bytes) {
+            RecordHeader header =
+                    RecordHeader.decode(bytes, 0, segment().header().salt(), offset);
+            return header != null && isNamedBy(header) ? header : null;
+        }
+
+        private boolean isNamedBy(RecordHeader header) {
+            return (header.type() == RecordHeader.ENTRY || header.type() == RecordHeader.MOVED)
+                    && header.index() == entry.index()
+                    && header.term() == entry.term()
+                    && header.topicUid() == group.topicUid()
+                    && header.partition() == group.partition()
+                    && header.length() == length;
+        }
+
+        /** Piece by piece, through a buffer that stays in the processor's cache. */
+        int payloadCrc() throws IOException {
+            CRC32C crc = new CRC32C();
+            ByteBuf room = PooledByteBufAllocator.DEFAULT.directBuffer(READ_AT_ONCE);
+            try {
+                for (int done = 0; done < length; done += READ_AT_ONCE) {
+                    ByteBuffer piece = room.nioBuffer(0, Math.min(READ_AT_ONCE, length - done));
+                    segment().read(piece, offset + RecordHeader.BYTES + done);
+                    crc.update(piece.flip());
+                }
+                return (int) crc.getValue();
+            } finally {
+                room.release();
+            }
+        }
+    }
 }
