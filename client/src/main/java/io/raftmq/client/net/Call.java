@@ -60,15 +60,9 @@ final class Call<T> {
     /** @throws io.raftmq.client.wire.MalformedException if the answer cannot be parsed */
     void succeed(InboundFrame frame) {
         T answer = frame.header(parser);
-        ByteBuf bytes = frame.payload();
-        ByteBuffer copy = NOTHING;
-        if (bytes.isReadable()) {
-            copy = ByteBuffer.allocate(bytes.readableBytes());
-            bytes.getBytes(bytes.readerIndex(), copy);
-            copy.flip();
-        }
+        ByteBuffer payload = frame.payload().isReadable() ? frame.payloadToKeep() : NOTHING;
         settle();
-        future.complete(new Reply<>(answer, copy));
+        future.complete(new Reply<>(answer, payload));
     }
 
     void fail(RequestException failure) {

@@ -7,8 +7,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCounted;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +25,19 @@ public final class InboundFrame implements ReferenceCounted {
     private final ByteBuf payload;
     private final ByteBuf body;
     private final boolean skipped;
+    private final boolean ownArray;
 
-    /** @param body header and payload; owned by the new frame */
-    InboundFrame(int apiId, int flags, int correlationId, int headerLength, ByteBuf body) {
+    /**
+     * @param body header and payload; owned by the new frame
+     * @param ownArray whether that lies in an array which no pool takes back
+     */
+    InboundFrame(int apiId, int flags, int correlationId, int headerLength, ByteBuf body, boolean ownArray) {
         this.apiId = apiId;
         this.flags = flags;
         this.correlationId = correlationId;
         this.body = body;
         this.skipped = false;
+        this.ownArray = ownArray;
         this.header = body.slice(body.readerIndex(), headerLength);
         this.payload = body.slice(body.readerIndex() + headerLength, body.readableBytes() - headerLength);
     }
@@ -44,6 +51,7 @@ public final class InboundFrame implements ReferenceCounted {
         this.header = body;
         this.payload = body;
         this.skipped = true;
+        this.ownArray = false;
     }
 
     /** Whether there was no room for it: only who asked, and for what, is known. */
@@ -111,6 +119,11 @@ public final class InboundFrame implements ReferenceCounted {
     /** The raw payload, a view that is valid until this frame is released; retain it to keep it longer. */
     public ByteBuf payload() {
         return payload;
+    }
+
+    /** The raw payload on the heap, where it outlives this frame. */
+    public ByteBuffer payloadToKeep() {
+        return ownArray ? payload.nioBuffer() : ByteBuffer.wrap(ByteBufUtil.getBytes(payload));
     }
 
     @Override

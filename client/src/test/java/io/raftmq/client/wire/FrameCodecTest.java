@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftmq.client.wire.proto.MetadataRequest;
+import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,12 +38,12 @@ class FrameCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 100, 2_048, 2_049, 100_000})
+    @ValueSource(ints = {0, 1, 100, 2_048, 2_049, 100_000, 5_000_000})
     void aFrameSurvivesAnyCutting(int payloadSize) {
         byte[] payload = noise(payloadSize);
         byte[] twice = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(encode(payload), encode(payload)));
         Random random = new Random(payloadSize);
-        EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(1 << 20));
+        EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(8 << 20));
         for (int at = 0; at < twice.length; ) {
             int length = Math.min(twice.length - at, 1 + random.nextInt(1 + payloadSize));
             channel.writeInbound(Unpooled.copiedBuffer(twice, at, length));
@@ -54,7 +56,9 @@ class FrameCodecTest {
             assertThat(frame.isResponse()).isFalse();
             assertThat(frame.header(MetadataRequest.parser())).isEqualTo(HEADER);
             assertThat(ByteBufUtil.getBytes(frame.payload())).isEqualTo(payload);
+            ByteBuffer kept = frame.payloadToKeep();
             frame.release();
+            assertThat(kept).isEqualTo(ByteBuffer.wrap(payload));
         }
         assertThat(channel.<Object>readInbound()).isNull();
         channel.finishAndReleaseAll();
@@ -131,5 +135,18 @@ class FrameCodecTest {
             }
             channel.finishAndReleaseAll();
         }
+    }
+
+    @Test
+    void aLongFrameThatNeverEndsTakesBoundedRoomAndGivesItBack() {
+        UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
+        EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(8 << 20, FrameDecoder.Arrivals.IGNORED));
+        channel.config().setAllocator(memory);
+
+        channel.writeInbound(Unpooled.copiedBuffer(encode(noise(7 << 20)), 0, 1_000));
+        assertThat(memory.metric().usedDirectMemory()).isEqualTo(2 << 20);
+
+        channel.finishAndReleaseAll();
+        assertThat(memory.metric().usedDirectMemory()).isZero();
     }
 }
