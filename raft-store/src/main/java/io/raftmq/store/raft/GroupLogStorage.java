@@ -79,7 +79,7 @@ final class GroupLogStorage implements LogStorage {
         if (appendedLately != null) {
             return appendedLately;
         }
-        if (group.mayWait()) {
+        if (group.mayWait() && !UnreadEntry.wouldDo()) {
             return read(index);
         }
         long term = log.term(index);

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  * in only to learn its term, and on a loop nothing may wait for the disk. Whoever asks for more does wait.
  */
 final class UnreadEntry extends LogEntry {
+    private static final String TERM_LOOKUP = "getTermFromLogStorage";
+
+    /** That method, the log's, and {@link #wouldDo}. */
+    private static final int FRAMES = 3;
+
     private final Supplier<@Nullable LogEntry> disk;
     private @Nullable LogEntry read;
 
@@ -21,6 +26,17 @@ final class UnreadEntry extends LogEntry {
     UnreadEntry(LogId id, Supplier<@Nullable LogEntry> disk) {
         setId(id);
         this.disk = disk;
+    }
+
+    /**
+     * Whether JRaft asks the log only for a term, as both sides of each heartbeat do. Nothing but the caller tells that, and a look at it
+     * costs far less than a read. Who wants the bytes must not get an unread entry where it can be helped: JRaft copes with an entry that
+     * is missing, but not with one that throws.
+     */
+    static boolean wouldDo() {
+        return StackWalker.getInstance()
+                .walk(stack -> stack.limit(FRAMES)
+                        .anyMatch(frame -> frame.getMethodName().equals(TERM_LOOKUP)));
     }
 
     private LogEntry read() {

@@ -120,6 +120,25 @@ class QuarantineTest {
         goesOnWithout(leader);
     }
 
+    /** The damage would show if they did. */
+    @Test
+    void heartbeatsReadNoEntryForItsTerm() throws IOException {
+        long index = cluster.propose(GROUP, 1, "the very last ");
+        cluster.awaitApplied(GROUP, index);
+        for (StoreNode node : cluster.nodes) {
+            Await.until("memory to let go of the entry", () -> {
+                System.gc();
+                return node.group(GROUP).recent(index).isEmpty();
+            });
+            flipAByteOf("the very last 0", node);
+        }
+
+        cluster.leader(GROUP).group(GROUP).catchUp().join();
+
+        cluster.nodes.forEach(
+                node -> assertThat(node.store().stats().quarantined()).isZero());
+    }
+
     private void quarantinedAtTheStart(String why) {
         Applier applier = victim.open().start(GROUP, cluster.addresses());
         assertThat(applier.quarantines).singleElement().asString().contains(why);
