@@ -15,6 +15,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class CommitNudger {
     private static final long LAST_MILLIS = 2_000;
 
+    /**
+     * A follower keeps entries on its heap until it knows them committed. Where a producer goes round many partitions with full batches, those of
+     * half a second outlive the young generation, and cost full collections.
+     */
+    private static final int HEAVY_BYTES = 128 << 10;
+
+    private static final long HEAVY_MILLIS = 40;
+
     /** What one follower was told: entries up to here, committed up to there. */
     private record Told(long lastIndex, long committed) {
         boolean lacksCommit() {
@@ -28,6 +36,9 @@ final class CommitNudger {
     private final Map<String, Told> followers = new ConcurrentHashMap<>();
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile boolean sentSinceLook;
+
+    /** With the entries that were sent last. */
+    private volatile long patienceMillis;
 
     /** Runs something later. */
     @FunctionalInterface
@@ -57,14 +68,20 @@ final class CommitNudger {
                     request.getPeerId(),
                     new Told(last, committed),
                     (old, fresh) -> new Told(fresh.lastIndex, Math.max(old.committed, fresh.committed)));
+            patienceMillis = request.getData().size() < HEAVY_BYTES ? firstMillis : Math.min(firstMillis, HEAVY_MILLIS);
             sentSinceLook = true;
             if (looking.compareAndSet(false, true)) {
-                after.run(() -> look(firstMillis), firstMillis);
+                lookSoon();
             }
         } else {
             followers.computeIfPresent(
                     request.getPeerId(), (peer, old) -> new Told(old.lastIndex, Math.max(old.committed, committed)));
         }
+    }
+
+    private void lookSoon() {
+        long millis = patienceMillis;
+        after.run(() -> look(millis), millis);
     }
 
     private void look(long waitedMillis) {
@@ -77,7 +94,7 @@ final class CommitNudger {
         if (followers.isEmpty()) {
             looking.set(false);
             if (sentSinceLook && looking.compareAndSet(false, true)) {
-                after.run(() -> look(firstMillis), firstMillis);
+                lookSoon();
             }
             return;
         }
@@ -87,7 +104,7 @@ final class CommitNudger {
             looking.set(false);
             return;
         }
-        long next = busy ? firstMillis : 2 * waitedMillis;
+        long next = busy ? patienceMillis : 2 * waitedMillis;
         after.run(() -> look(next), next);
     }
 

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.google.protobuf.ByteString;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,6 +58,19 @@ class CommitNudgerTest {
         }
         assertThat(later).isEmpty();
         assertThat(heartbeats).hasSizeBetween(3, 12);
+    }
+
+    @Test
+    void looksSoonerAfterHeavyEntries() {
+        List<Long> waits = new ArrayList<>();
+        for (int bytes : List.of(1 << 10, 500 << 10)) {
+            new CommitNudger(replicators(), (task, millis) -> waits.add(millis), 200)
+                    .onSending(request(10, 1, 10).toBuilder()
+                            .setData(ByteString.copyFrom(new byte[bytes]))
+                            .build());
+        }
+
+        assertThat(waits).containsExactly(200L, 40L);
     }
 
     private void look() {
