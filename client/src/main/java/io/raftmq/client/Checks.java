@@ -2,6 +2,7 @@ package io.raftmq.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks that the options share; each failure names the option. What it says is put together only when it is said: some are
@@ -9,6 +10,9 @@ import java.time.Duration;
  */
 final class Checks {
     private static final int MAX_NAME = 127;
+
+    /** Messages mostly name the topic of the one before. Unguarded: whatever a thread finds here has passed. */
+    private static @Nullable String lastName;
 
     private Checks() {}
 
@@ -49,10 +53,14 @@ final class Checks {
 
     /** A topic or group name: what the brokers accept, refused here already. */
     static void name(String value, String what) {
+        if (value.equals(lastName)) {
+            return;
+        }
         if (!isName(value) || value.equals(".") || value.equals("..")) {
             throw broken(what + " has 1 to 127 characters out of a-z A-Z 0-9 _ . % - and is not '.' or '..', unlike '"
                     + shortened(value) + "'");
         }
+        lastName = value;
     }
 
     /** By hand, since it is asked for each message: a compiled pattern took a tenth of a sender's time. */

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +48,8 @@ public final class Message {
         keys = builder.keys.isEmpty() ? List.of() : List.copyOf(builder.keys);
         // Not Map.copyOf: the order of the properties is kept as the sender gave it.
         properties = builder.properties.isEmpty()
-                ? Map.of()
-                : java.util.Collections.unmodifiableMap(new LinkedHashMap<>(builder.properties));
+                ? Collections.emptyMap() // unlike Map.of(), it answers without hashing
+                : Collections.unmodifiableMap(new LinkedHashMap<>(builder.properties));
         messageGroup = builder.messageGroup;
         partitionKey = builder.partitionKey;
         partition = builder.partition;

@@ -76,7 +76,7 @@ public final class BatchingProducer implements Producer {
         this.ids = new ProducerIds(cluster, options);
         this.buffer = new SendBuffer(options.bufferBytes(), options.bufferMessages());
         this.completions = new Completions(threads, buffer);
-        this.window = new SendWindow(threads::after);
+        this.window = new SendWindow(threads::after, buffer::bytes);
         this.deadlines = new DeadlineWatch(threads, buffer, this::lookAfterWaiting);
         this.bornHost = options.bornHost().isEmpty() ? null : options.bornHost();
         this.interceptors = new SendInterceptors(options.interceptors());
@@ -185,7 +185,7 @@ public final class BatchingProducer implements Producer {
             throw tooLarge(size, "this producer's limit is " + options.maxMessageBytes());
         }
         TopicSenders topic = routed(message.topic());
-        if (size > topic.maxMessageBytes()) {
+        if (!topic.takes(size)) {
             throw tooLarge(size, "topic " + message.topic() + " allows " + topic.maxMessageBytes());
         }
         if (failWhenFull) {

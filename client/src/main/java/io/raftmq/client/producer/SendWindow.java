@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * What a producer has on its way to all partitions. The more that is, the longer a batch may gather: a request costs the
@@ -19,13 +20,16 @@ final class SendWindow {
     private static final long LEAST_BYTES = 16 << 10;
     /** Just under a full batch: what gathers longer is cut into two requests. */
     private static final long MOST_BYTES = 500 << 10;
-    /** Nobody gathers for longer than half of the answers to come take, or so many if they are small. */
+    /** Nobody gathers for longer than half of the answers to come and one more take, or so many if they are small. */
     private static final int PATIENCE = 8;
     /** Each such piece on its way makes an answer more: the more there is, the less a message waits for its own batch alone. */
     private static final long BYTES_AN_ANSWER = 16 << 10;
 
     /** Longer than answers take of a cluster that has room, and the longest that a frozen node delays what others could take. */
     private static final Duration LONGEST = Duration.ofMillis(40);
+
+    /** With each answer, this part of an earlier demand is forgotten. */
+    private static final int FADING = 16;
 
     private record Waiting(Runnable ripen, long untilAnswer) {}
 
@@ -36,22 +40,32 @@ final class SendWindow {
     }
 
     private final Later later;
+    private final LongSupplier held;
 
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong answers = new AtomicLong();
     private final Queue<Waiting> gathering = new ConcurrentLinkedQueue<>();
 
-    SendWindow(Later later) {
+    /** The most that the producer held lately, bytes. Of two answers at once one may go uncounted, which the next makes good. */
+    private volatile long demand;
+
+    /** @param held bytes that the producer was given and has no answer for, sent or not */
+    SendWindow(Later later, LongSupplier held) {
         this.later = later;
+        this.held = held;
     }
 
     /**
-     * The size from which on a batch need not gather any longer, in bytes: as much as is on the way; 0 if nothing is, then
-     * none need gather.
+     * The size from which on a batch need not gather any longer, in bytes; 0 if nothing is on the way, then none need gather. It is half
+     * of what the producer holds: of a sender that allows itself only so much, all is on the way then, in the two largest requests that
+     * still overlap.
      */
     long enough() {
-        return requests.get() == 0 ? 0 : Math.min(MOST_BYTES, Math.max(LEAST_BYTES, bytes.get()));
+        if (requests.get() == 0) {
+            return 0;
+        }
+        return Math.min(MOST_BYTES, Math.max(LEAST_BYTES, Math.max(demand, bytes.get()) / 2));
     }
 
     void sent(long size) {
@@ -61,6 +75,8 @@ final class SendWindow {
 
     /** A request ended, whichever way. Its sender counts this before it sends the next. */
     void ended(long size) {
+        long before = demand;
+        demand = Math.max(held.getAsLong(), before - before / FADING);
         requests.decrementAndGet();
         bytes.addAndGet(-size);
         answers.incrementAndGet();
@@ -72,7 +88,8 @@ final class SendWindow {
      */
     void tellLater(Runnable ripen) {
         long most = Math.max(PATIENCE, bytes.get() / BYTES_AN_ANSWER);
-        long patience = Math.min(most, Math.max(1, requests.get() / 2));
+        // One more, since what a sender does upon an answer comes only after it, and is to join what has gathered.
+        long patience = Math.min(most, Math.max(1, requests.get() / 2) + 1);
         Waiting waiting = new Waiting(ripen, answers.get() + patience);
         gathering.add(waiting);
         later.run(LONGEST, () -> tell(waiting));

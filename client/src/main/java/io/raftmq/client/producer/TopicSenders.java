@@ -54,6 +54,12 @@ final class TopicSenders {
         return heard;
     }
 
+    /** Asked for each message, so without a look at the clock: a route's age is seen when a batch leaves, or a message is refused. */
+    boolean takes(int messageBytes) {
+        TopicRoute route = routes.peek(topic);
+        return route == null || messageBytes <= route.maxMessageBytes();
+    }
+
     /** The largest message the topic takes, as far as is known. */
     int maxMessageBytes() {
         TopicRoute route = routes.cached(topic);

@@ -10,7 +10,8 @@ class SendWindowTest {
     private static final long MIB = 1 << 20;
 
     private final List<Runnable> moments = new ArrayList<>();
-    private final SendWindow window = new SendWindow((delay, task) -> moments.add(task));
+    private long held;
+    private final SendWindow window = new SendWindow((delay, task) -> moments.add(task), () -> held);
     private final List<String> told = new ArrayList<>();
 
     private void answer(long bytes) {
@@ -38,9 +39,27 @@ class SendWindowTest {
         send(4, 1);
         assertThat(window.enough()).isEqualTo(16 << 10);
         send(1, 200 << 10);
-        assertThat(window.enough()).isBetween(200L << 10, 201L << 10);
+        assertThat(window.enough()).isBetween(100L << 10, 101L << 10);
         send(8, MIB);
         assertThat(window.enough()).isEqualTo(500 << 10);
+    }
+
+    @Test
+    void batchesAreHalfOfWhatTheProducerHeldLately() {
+        send(100, 1);
+        held = 256 << 10;
+        answer(1);
+        assertThat(window.enough()).isEqualTo(128 << 10);
+
+        held = 1;
+        answer(1);
+        assertThat(window.enough())
+                .as("its sender may not have refilled it yet")
+                .isEqualTo(120 << 10);
+        for (int i = 0; i < 40; i++) {
+            answer(1);
+        }
+        assertThat(window.enough()).as("the burst is over").isEqualTo(16 << 10);
     }
 
     @Test
@@ -63,7 +82,7 @@ class SendWindowTest {
     void theMoreBytesAreOnTheirWayTheMoreAnswersAreAwaited() {
         send(100, 16 << 10);
         window.tellLater(() -> told.add("a"));
-        for (int i = 0; i < 49; i++) {
+        for (int i = 0; i < 50; i++) {
             answer(16 << 10);
         }
         assertThat(told).isEmpty();
@@ -72,8 +91,8 @@ class SendWindowTest {
     }
 
     @Test
-    void ofFewAnswersWhoGathersAwaitsHalf() {
-        send(6, 1);
+    void ofFewAnswersWhoGathersAwaitsHalfAndOneMore() {
+        send(4, 1);
         window.tellLater(() -> told.add("a"));
         answer(1);
         assertThat(told).isEmpty();
