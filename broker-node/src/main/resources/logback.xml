@@ -3,6 +3,7 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="LINES" class="io.raftmq.broker.LogLines">
     <filter class="io.raftmq.broker.DownPeerLines"/>
+    <filter class="io.raftmq.broker.LateVoteLines"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSS,UTC}Z %-5level [%thread] %logger{20} %msg%n</pattern>
     </encoder>

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 
-class DownPeerLinesTest {
+class LogFiltersTest {
     private final LoggerContext context = new LoggerContext();
 
     /** The library's own class has the text, so a new version that words it otherwise is noticed. */
@@ -33,12 +33,7 @@ class DownPeerLinesTest {
             """)
     void leavesOutWhatIsRepeatedForEachGroup(String spokenBy, String text, String error, FilterReply expected)
             throws IOException {
-        try (InputStream code =
-                DownPeerLinesTest.class.getResourceAsStream("/com/alipay/sofa/jraft/core/" + spokenBy + ".class")) {
-            assertThat(code).isNotNull();
-            assertThat(new String(code.readAllBytes(), StandardCharsets.ISO_8859_1))
-                    .contains(text);
-        }
+        assertThat(codeOf(spokenBy)).contains(text);
         LoggingEvent event = new LoggingEvent(
                 "", context.getLogger("any"), Level.WARN, text, null, new Object[] {"g1-0", "n2", error, "g1-0"});
         assertThat(new DownPeerLines().decide(event)).isEqualTo(expected);
@@ -52,6 +47,25 @@ class DownPeerLinesTest {
         configurator.doConfigure(Objects.requireNonNull(LogLines.class.getResource("/logback.xml")));
         Appender<ILoggingEvent> lines =
                 context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("LINES");
-        assertThat(lines.getCopyOfAttachedFiltersList()).hasExactlyElementsOfTypes(DownPeerLines.class);
+        assertThat(lines.getCopyOfAttachedFiltersList())
+                .hasExactlyElementsOfTypes(DownPeerLines.class, LateVoteLines.class);
+    }
+
+    @Test
+    void leavesOutTheLastAnswersOfAnElection() throws IOException {
+        assertThat(codeOf("NodeImpl")).contains(LateVoteLines.LATE);
+        assertThat(LateVoteLines.LATE).map(this::asLateVote).containsOnly(FilterReply.DENY);
+        assertThat(asLateVote("Node {} PreVote to {} error: {}.")).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    private FilterReply asLateVote(String text) {
+        return new LateVoteLines().decide(new LoggingEvent("", context.getLogger("any"), Level.WARN, text, null, null));
+    }
+
+    private static String codeOf(String jraftClass) throws IOException {
+        try (InputStream code =
+                LogFiltersTest.class.getResourceAsStream("/com/alipay/sofa/jraft/core/" + jraftClass + ".class")) {
+            return new String(Objects.requireNonNull(code).readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
     }
 }
