@@ -258,8 +258,9 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         notStarted.remove(id);
         PartitionRuntime runtime = new PartitionRuntime(id, services, this);
         try {
-            RaftGroup group =
-                    store.start(new GroupOptions(id, partition.initialVotersFor(self), sync, runtime.loop()), runtime);
+            PeerAddress preferred = partition.replicas().get(0).peer();
+            RaftGroup group = store.start(
+                    new GroupOptions(id, partition.initialVotersFor(self), preferred, sync, runtime.loop()), runtime);
             runtime.attach(group);
             partitions.put(
                     runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found

@@ -112,6 +112,9 @@ final class RunningGroup implements HostedGroup, GroupContext {
         this.nodeOptions = NodeSettings.of(host.options(), options, host.transport(), services, stateMachine);
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
         nodeOptions.waitsForRoom(storage::waitsForRoom);
+        if (options.firstLeader() != null && log.lastIndex() == 0) {
+            nodeOptions.firstLeader(Peers.toJraft(options.firstLeader()));
+        }
         this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
         this.life = new NodeLife(node, nodeOptions);
         ProposalBudget budget = new ProposalBudget(host.options().groups().unappliedBytes());

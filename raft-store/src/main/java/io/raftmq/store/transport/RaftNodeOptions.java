@@ -58,6 +58,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private final boolean quiet;
     private volatile @Nullable Node node;
     private volatile @Nullable ReplicaElections elections;
+    private volatile @Nullable PeerId firstLeader;
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
     private volatile BooleanSupplier waitsForRoom = () -> false;
@@ -86,6 +87,11 @@ public final class RaftNodeOptions extends NodeOptions {
     public void stepsRun(Executor where, LongPredicate remembers) {
         this.steps = where;
         this.remembers = remembers;
+    }
+
+    /** Tells who is to lead a group that has had no leader yet; without node liveness it has no effect. */
+    public void firstLeader(PeerId voter) {
+        firstLeader = voter;
     }
 
     /** Tells whether the node's log waits for room on the disk; it is sent no entries meanwhile. */
@@ -148,7 +154,7 @@ public final class RaftNodeOptions extends NodeOptions {
         this.node = node;
         Excess.cut(node);
         if (quiet) {
-            elections = transport.direct(node, getInitialConf().getPeers(), this::showLeader);
+            elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, this::showLeader);
         }
     }
 

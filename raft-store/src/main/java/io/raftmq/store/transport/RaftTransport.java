@@ -24,6 +24,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,8 +141,9 @@ public final class RaftTransport implements AutoCloseable {
         return options.nodeLiveness();
     }
 
-    ReplicaElections direct(Node node, Collection<PeerId> voters, Consumer<String> showLeader) {
-        return elections.add(node, voters, showLeader);
+    ReplicaElections direct(
+            Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
+        return elections.add(node, voters, firstLeader, showLeader);
     }
 
     private void keepInTouch(NodeAddress peer) {

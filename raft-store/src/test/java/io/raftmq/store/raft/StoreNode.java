@@ -65,9 +65,14 @@ final class StoreNode implements AutoCloseable {
     }
 
     Applier start(GroupId id, Set<PeerAddress> initialVoters) {
+        return start(new GroupOptions(id, initialVoters, true));
+    }
+
+    Applier start(GroupOptions options) {
+        GroupId id = options.id();
         Applier applier = new Applier(() -> group(id).state(), Objects.requireNonNull(loop));
         appliers.put(id, applier);
-        store().start(new GroupOptions(id, initialVoters, true), applier);
+        store().start(options, applier);
         return applier;
     }
 

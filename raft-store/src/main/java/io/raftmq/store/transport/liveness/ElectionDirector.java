@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,13 +66,20 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /**
      * A replica runs from now on; if its group has no leader it will stand for election soon.
      *
+     * @param firstLeader of a new group: who has a head start; else null
      * @param showLeader while this replica leads: sends a heartbeat to the follower named (host:port, JRaft's notation)
      */
-    public ReplicaElections add(Node node, Collection<PeerId> voters, Consumer<String> showLeader) {
+    public ReplicaElections add(
+            Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
         ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, System::nanoTime);
+        if (firstLeader != null) {
+            replica.giveHeadStart(firstLeader);
+        }
         replicas.put(replica.group, replica);
         replica.voters().forEach(keepInTouch);
-        onWorker(() -> review(replica));
+        if (!replica.waitsForFirstLeader()) {
+            onWorker(() -> review(replica));
+        }
         return replica;
     }
 
@@ -193,6 +201,9 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /** The replica's place in its group's line; -1 if it has none. */
     private int place(ReplicaElections replica) {
         int rank = CandidateOrder.rank(replica.group, replica.voters(), self, isSuspect);
+        if (rank > 0 && self.equals(replica.headStart())) {
+            return 0;
+        }
         return rank > 0 && replica.isAhead() ? rank - 1 : rank;
     }
 

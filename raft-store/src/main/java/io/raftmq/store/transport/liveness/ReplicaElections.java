@@ -41,6 +41,9 @@ public final class ReplicaElections {
 
     private static final long UNREST_REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Nodes start the replicas of a large topic seconds apart. */
+    private static final long HEAD_START_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     final String group;
     private final Node node;
     private final Predicate<NodeAddress> isSuspect;
@@ -82,6 +85,11 @@ public final class ReplicaElections {
     /** Voters that said, or whose silence says, that they would not vote for the last attempt. */
     private final AtomicInteger refusals = new AtomicInteger();
 
+    /** Who is to lead a new group, until any leader is heard. */
+    private volatile @Nullable NodeAddress firstLeader;
+
+    private final long startedNanos;
+
     /** @param clock monotonic, ns */
     ReplicaElections(
             Node node,
@@ -91,6 +99,7 @@ public final class ReplicaElections {
             LongSupplier clock) {
         this.clock = clock;
         this.lastWellNanos = clock.getAsLong();
+        this.startedNanos = lastWellNanos;
         this.unrestNanos = lastWellNanos - UNREST_NANOS;
         this.askedNanos = lastWellNanos - 2 * COLLECTING_NANOS;
         this.leaderHeardNanos = lastWellNanos;
@@ -119,6 +128,25 @@ public final class ReplicaElections {
 
     private static Set<NodeAddress> addresses(Collection<PeerId> peers) {
         return Set.copyOf(peers.stream().map(ReplicaElections::addressOf).toList());
+    }
+
+    /** The group is new. Any other first leader would have to hand it over to {@code preferred}, which is a second election. */
+    void giveHeadStart(PeerId preferred) {
+        firstLeader = addressOf(preferred);
+    }
+
+    /** Who alone stands for election now; null if nobody had a head start, or it is over, or its node seems dead. */
+    @Nullable
+    NodeAddress headStart() {
+        NodeAddress first = firstLeader;
+        return first != null && clock.getAsLong() - startedNanos < HEAD_START_NANOS && !isSuspect.test(first)
+                ? first
+                : null;
+    }
+
+    boolean waitsForFirstLeader() {
+        NodeAddress first = headStart();
+        return first != null && !first.equals(addressOf(node.getNodeId().getPeerId()));
     }
 
     /** The voters changed; only the order of candidates depends on it. */
@@ -237,6 +265,9 @@ public final class ReplicaElections {
             collector = null;
             askedNanos = leaderHeardNanos - 2 * COLLECTING_NANOS;
         }
+        if (firstLeader != null) {
+            firstLeader = null;
+        }
         if (renounced) {
             renounced = false;
         }
@@ -347,7 +378,7 @@ public final class ReplicaElections {
             return voters.stream().anyMatch(isSuspect);
         }
         NodeAddress known = wellLeader;
-        return !attemptAhead && (known == null || renounced || isSuspect.test(known));
+        return !attemptAhead && !waitsForFirstLeader() && (known == null || renounced || isSuspect.test(known));
     }
 
     /** Whether it is time to look at a follower that seems well. Who has just begun to collect votes is given time to lead. */
@@ -370,7 +401,10 @@ public final class ReplicaElections {
 
     boolean mayAttempt(long nowNanos) {
         // After a leader the first attempt waits for nothing that came before it.
-        return !attemptAhead && (led || nowNanos - nextAttemptNanos >= 0) && !isAnotherCollecting();
+        return !attemptAhead
+                && (led || nowNanos - nextAttemptNanos >= 0)
+                && !isAnotherCollecting()
+                && !waitsForFirstLeader();
     }
 
     /** Plans the next attempt; there is no other until it has begun. */

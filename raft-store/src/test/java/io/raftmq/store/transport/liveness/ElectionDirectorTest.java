@@ -39,7 +39,7 @@ class ElectionDirectorTest {
                 new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
             for (String group : List.of(waits, knows)) {
                 timers.add(electionOf(group));
-                director.add(follower(group), VOTERS, follower -> {});
+                director.add(follower(group), VOTERS, null, follower -> {});
             }
             suspects.add(address(LEADER));
             director.onChange(address(LEADER), true);

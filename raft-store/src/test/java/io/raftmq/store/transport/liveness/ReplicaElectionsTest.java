@@ -197,6 +197,30 @@ class ReplicaElectionsTest {
         assertThat(replica.needsLook(now)).isTrue();
     }
 
+    @Test
+    void aHeadStartHoldsWhileItsNodeLivesAndForThreeSeconds() {
+        ReplicaElections voter = replica(State.STATE_FOLLOWER);
+        voter.giveHeadStart(THIRD);
+        assertThat(voter.mayAttempt(now)).isFalse();
+
+        suspects.add(ReplicaElections.addressOf(THIRD));
+        assertThat(voter.mayAttempt(now)).isTrue();
+        suspects.clear();
+        now += TimeUnit.SECONDS.toNanos(3) - 1;
+        assertThat(voter.mayAttempt(now)).isFalse();
+        now++;
+        assertThat(voter.mayAttempt(now)).isTrue();
+    }
+
+    @Test
+    void aHeadStartIsForTheFirstElectionOnly() {
+        ReplicaElections voter = replica(State.STATE_FOLLOWER);
+        voter.giveHeadStart(THIRD);
+        voter.onLeaderHeard();
+
+        assertThat(voter.mayAttempt(now)).isTrue();
+    }
+
     private ReplicaElections replica(State first) {
         state = first;
         Node node = (Node) Proxy.newProxyInstance(
