@@ -31,12 +31,12 @@ final class Warm {
         Bench.res.put("compilerCpuS", Proc.compilers(Bench.pids.values()));
     }
 
-    /** This client, and the brokers for what it has them do, in turns that begin within 15 s. Answers how many messages that took. */
+    /** This client, and the brokers for what it has them do, in turns that begin within upSecs=. Answers how many messages that took. */
     static long up(Driver.Sender sender, int size) throws Exception {
         List<Long> all = new ArrayList<>(Bench.pids.values());
         all.add(ProcessHandle.current().pid());
         AtomicLong sent = new AtomicLong();
-        for (long end = System.nanoTime() + 15_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
+        for (long end = System.nanoTime() + Bench.i("upSecs", 15) * 1_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
         return sent.get();
     }
 

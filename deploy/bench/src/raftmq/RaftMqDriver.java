@@ -45,7 +45,7 @@ public final class RaftMqDriver implements Driver {
             if (now != null && now.partitions().stream().allMatch(p -> p.leader() >= 0)) {
                 return;
             }
-            Thread.sleep(20);
+            Thread.sleep(Math.max(20, partitions / 10)); // the answer has every partition, and takes from those that start
         }
         throw new IllegalStateException("not every partition of " + topic + " has a leader after " + createSeconds + " s");
     }

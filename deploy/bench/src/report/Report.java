@@ -17,6 +17,8 @@ public final class Report {
 
     private static final List<Figure> FIGURES = List.of(
             new Figure("msgPerS", "messages a second", true),
+            new Figure("firstPerS", "the first reader alone: messages a second", true),
+            new Figure("firstCpuSPerM", "the first reader alone: CPU seconds of all servers a million", false),
             new Figure("sendP50ms", "until acknowledged, p50 ms", false),
             new Figure("sendP99ms", "until acknowledged, p99 ms", false),
             new Figure("e2eP50ms", "until received, p50 ms", false),
@@ -29,8 +31,8 @@ public final class Report {
             new Figure("besideP99ms", "... with readers beside, p99 ms", false),
             new Figure("besideRatio", "... against without", false),
             new Figure("readPerS", "messages a second to those readers", true),
-            new Figure("createMs", "until all partitions are created, ms", false),
-            new Figure("firstMsgEachMs", "until each has its first message, ms", false),
+            new Figure("createMs", "until all partitions have a leader, ms", false),
+            new Figure("firstMsgEachMs", "... and each has acknowledged a message, ms", false),
             new Figure("idleServerCpuPercent", "all servers at rest, percent of a core", false),
             new Figure("backlog", "messages stored", true),
             new Figure("fillPerS", "messages a second while they were", true),
