@@ -69,8 +69,8 @@ final class PlantedBugs {
             damage(
                     "a wrong checksum is swallowed",
                     "RecordReader",
-                    "Checksums.of(payload) != header.payloadCrc()",
-                    "Checksums.of(payload) == 0"),
+                    "Checksums.of(payload) == header.payloadCrc()",
+                    "Checksums.of(payload) != 0"),
             damage(
                     "a segment cut off is taken for a torn one",
                     "SegmentScanner",
