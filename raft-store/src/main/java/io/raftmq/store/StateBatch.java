@@ -6,7 +6,8 @@ public interface StateBatch extends StateWriter, AutoCloseable {
     void commit(long appliedIndex, long appliedTerm);
 
     /**
-     * As {@link #commit}, unless that would wait, for memory or for room on the disk: then false, and the batch is as it was.
+     * As {@link #commit}, unless that would wait, for memory or for room on the disk: then false, and the batch is as it was. And it
+     * may reach the disk later than what other groups commit behind it.
      */
     boolean commitAtOnce(long appliedIndex, long appliedTerm);
 

@@ -6,26 +6,24 @@ import io.raftmq.store.StateBatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** One group's state: the current generation of its key range, and how far it is applied and flushed. */
+/** One group's state: the current generation of its key range, and how far it is applied, written to RocksDB, and flushed. */
 public final class RocksGroupState implements GroupState {
     private final Database database;
     private final GroupId group;
     private final RangeReader reader;
     private final AtomicBoolean batchOpen = new AtomicBoolean();
     private volatile Generation generation;
+    private volatile GatheredPuts gathered;
     private volatile Applied applied;
     private volatile long flushedAppliedIndex;
 
-    /** A generation of the group's keys and the prefix they bear. */
-    private static final class Generation {
-        final int number;
-        final byte[] prefix;
+    // Guarded by this, which is never held while RocksDB is waited for:
+    private long writtenIndex;
 
-        Generation(GroupId group, int number) {
-            this.number = number;
-            this.prefix = StateKeys.prefix(group, number);
-        }
-    }
+    /** A write is under way that has the gathered puts in it. Written once more, they might come behind it and undo its changes. */
+    private boolean writing;
+
+    private boolean erased;
 
     RocksGroupState(Database database, GroupId group, int generation, Applied applied) {
         this.database = database;
@@ -34,6 +32,8 @@ public final class RocksGroupState implements GroupState {
         this.applied = applied;
         this.flushedAppliedIndex = applied.index();
         this.reader = new RangeReader(database, () -> this.generation.prefix, null);
+        this.gathered = new GatheredPuts(reader);
+        this.writtenIndex = applied.index();
     }
 
     @Override
@@ -52,33 +52,34 @@ public final class RocksGroupState implements GroupState {
     }
 
     @Override
-    public StateBatch newBatch() {
+    public synchronized StateBatch newBatch() {
         if (!batchOpen.compareAndSet(false, true)) {
             throw new IllegalStateException(group + ": a state batch is open already");
         }
-        return new RocksStateBatch(this, generation.prefix);
+        return new RocksStateBatch(this, generation, gathered);
     }
 
     @Override
     public RocksStateSnapshot snapshot() {
+        writeGathered();
         return RocksStateSnapshot.take(database, group, generation.number);
     }
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        return isEmpty() ? null : reader.get(key);
+        return isEmpty() ? null : gathered.get(key);
     }
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
         if (!isEmpty()) {
-            reader.scan(from, to, visitor);
+            gathered.scan(from, to, visitor);
         }
     }
 
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
-        return !isEmpty() && reader.floor(from, key, visitor);
+        return !isEmpty() && gathered.floor(from, key, visitor);
     }
 
     /** Nothing was ever applied: so RocksDB need not be asked, some twenty times for each partition of a new topic. */
@@ -90,34 +91,70 @@ public final class RocksGroupState implements GroupState {
         return generation.number;
     }
 
-    void commit(RocksStateBatch batch, long index, long term) {
-        Applied next = new Applied(index, term);
-        complete(batch, next);
-        database.write(batch.changes());
+    synchronized void gather(Generation of, GatheredPuts puts, Applied next) {
+        check(of, next);
+        gathered = puts;
         applied = next;
     }
 
-    /** False, with nothing done, if it would wait. */
-    boolean commitAtOnce(RocksStateBatch batch, long index, long term) {
-        Applied next = new Applied(index, term);
-        complete(batch, next);
-        boolean written = database.writeAtOnce(batch.changes());
-        if (written) {
-            applied = next;
+    void write(Generation of, StateWrite changes, Applied next) {
+        synchronized (this) {
+            check(of, next);
+            writing = true;
         }
-        return written;
+        try {
+            database.write(changes.upTo(next));
+            written(next);
+        } finally {
+            synchronized (this) {
+                writing = false;
+            }
+        }
     }
 
-    private void complete(RocksStateBatch batch, Applied next) {
-        Generation current = generation;
-        if (current.prefix != batch.prefix()) {
+    /** False, with nothing done, if it would wait. */
+    synchronized boolean writeAtOnce(Generation of, StateWrite changes, Applied next) {
+        check(of, next);
+        return tryToWrite(changes, next);
+    }
+
+    /** Gives RocksDB the gathered puts, unless that would wait. Answers the index up to which it has the state. Any thread. */
+    synchronized long writeGathered() {
+        if (writtenIndex < applied.index() && !writing && !erased) {
+            try (StateWrite changes = new StateWrite(generation, gathered)) {
+                tryToWrite(changes, applied);
+            }
+        }
+        return writtenIndex;
+    }
+
+    /** Its keys are about to be deleted; a flush that has begun must not bring any back. */
+    synchronized void erased() {
+        erased = true;
+    }
+
+    private boolean tryToWrite(StateWrite changes, Applied next) {
+        boolean done = database.writeAtOnce(changes.upTo(next));
+        if (done) {
+            written(next);
+        }
+        return done;
+    }
+
+    private synchronized void written(Applied upTo) {
+        gathered = new GatheredPuts(reader);
+        applied = upTo;
+        writtenIndex = upTo.index();
+    }
+
+    private void check(Generation of, Applied next) {
+        if (of != generation) {
             throw new IllegalStateException(group + ": the state was replaced while a batch was open");
         }
         if (next.index() <= applied.index()) {
             throw new IllegalArgumentException(
                     group + ": entry " + next.index() + " is applied already, the state is at " + applied.index());
         }
-        batch.putApplied(StateKeys.applied(group, current.number), next.encoded());
     }
 
     void batchClosed() {
@@ -130,9 +167,9 @@ public final class RocksGroupState implements GroupState {
         }
     }
 
-    void replaced(int byGeneration, Applied now) {
+    synchronized void replaced(int byGeneration, Applied now) {
         generation = new Generation(group, byGeneration);
-        applied = now;
+        written(now);
         flushedAppliedIndex = now.index();
     }
 }

@@ -1,54 +1,57 @@
 package io.raftmq.store.state;
 
 import io.raftmq.store.StateBatch;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
+import org.jspecify.annotations.Nullable;
 
-/** Changes that wait for their commit, under the prefix of the generation they are made for. */
+/** Changes that wait for their commit. A few puts only join those that the state has gathered; anything more makes a write of them all. */
 final class RocksStateBatch implements StateBatch {
     private final RocksGroupState state;
-    private final byte[] prefix;
-    private final WriteBatch changes = new WriteBatch();
+    private final Generation generation;
+    private GatheredPuts gathered;
+    private @Nullable StateWrite write;
     private boolean closed;
 
-    RocksStateBatch(RocksGroupState state, byte[] prefix) {
+    /** @param gathered a flush may write them meanwhile; to do so again changes nothing */
+    RocksStateBatch(RocksGroupState state, Generation generation, GatheredPuts gathered) {
         this.state = state;
-        this.prefix = prefix;
-    }
-
-    byte[] prefix() {
-        return prefix;
-    }
-
-    WriteBatch changes() {
-        return changes;
+        this.generation = generation;
+        this.gathered = gathered;
     }
 
     @Override
     public void put(byte[] key, byte[] value) {
+        checkOpen();
         Limits.check(key, value);
-        add(batch -> batch.put(StateKeys.join(prefix, key), value));
+        if (write == null && gathered.hasRoomFor(key, value)) {
+            gathered = gathered.with(key, value);
+        } else {
+            write().put(key, value);
+        }
     }
 
     @Override
     public void delete(byte[] key) {
-        add(batch -> batch.delete(StateKeys.join(prefix, key)));
+        write().delete(key);
     }
 
     @Override
     public void deleteRange(byte[] from, byte[] to) {
-        add(batch -> batch.deleteRange(StateKeys.join(prefix, from), StateKeys.join(prefix, to)));
+        write().deleteRange(from, to);
     }
 
-    void putApplied(byte[] key, byte[] value) {
-        add(batch -> batch.put(key, value));
+    private StateWrite write() {
+        checkOpen();
+        if (write == null) {
+            write = new StateWrite(generation, gathered);
+        }
+        return write;
     }
 
     @Override
     public void commit(long appliedIndex, long appliedTerm) {
         checkOpen();
         try {
-            state.commit(this, appliedIndex, appliedTerm);
+            state.write(generation, write(), new Applied(appliedIndex, appliedTerm));
         } finally {
             close();
         }
@@ -59,7 +62,12 @@ final class RocksStateBatch implements StateBatch {
         checkOpen();
         boolean waits = false;
         try {
-            waits = !state.commitAtOnce(this, appliedIndex, appliedTerm);
+            Applied next = new Applied(appliedIndex, appliedTerm);
+            if (write == null) {
+                state.gather(generation, gathered, next);
+            } else {
+                waits = !state.writeAtOnce(generation, write, next);
+            }
         } finally {
             if (!waits) {
                 close();
@@ -72,7 +80,9 @@ final class RocksStateBatch implements StateBatch {
     public void close() {
         if (!closed) {
             closed = true;
-            changes.close();
+            if (write != null) {
+                write.close();
+            }
             state.batchClosed();
         }
     }
@@ -80,19 +90,6 @@ final class RocksStateBatch implements StateBatch {
     private void checkOpen() {
         if (closed) {
             throw new IllegalStateException("the batch was committed or closed already");
-        }
-    }
-
-    private interface Change {
-        void to(WriteBatch batch) throws RocksDBException;
-    }
-
-    private void add(Change change) {
-        checkOpen();
-        try {
-            change.to(changes);
-        } catch (RocksDBException e) {
-            throw new StateException("a change could not be added to the batch", e);
         }
     }
 }

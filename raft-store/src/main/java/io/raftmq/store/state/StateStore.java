@@ -21,7 +21,8 @@ import org.rocksdb.WriteBatch;
 
 /**
  * The state of all groups of a node, in one RocksDB. What is on its disk is at any time a prefix of what was written:
- * one column family, whose write-ahead log is off, flushes in order. Thread-safe.
+ * one column family, whose write-ahead log is off, flushes in order. A group may {@linkplain GatheredPuts gather} puts before it
+ * writes them; a flush takes them along, unless RocksDB takes no writes just then. Thread-safe.
  */
 public final class StateStore implements AutoCloseable {
     private static final int FORMAT_VERSION = 1;
@@ -93,7 +94,10 @@ public final class StateStore implements AutoCloseable {
 
     /** Deletes the group's state and local records and the note of {@link #beginErase}; on disk when it returns. */
     public void finishErase(GroupId id) {
-        open.remove(id);
+        RocksGroupState state = open.remove(id);
+        if (state != null) {
+            state.erased();
+        }
         try (WriteBatch batch = new WriteBatch()) {
             batch.deleteRange(StateKeys.ofGroup(StateKeys.STATE, id), StateKeys.afterGroup(StateKeys.STATE, id));
             batch.deleteRange(StateKeys.ofGroup(StateKeys.LOCAL, id), StateKeys.afterGroup(StateKeys.LOCAL, id));
@@ -182,7 +186,7 @@ public final class StateStore implements AutoCloseable {
     private boolean flushNow() {
         Map<RocksGroupState, long[]> before = new HashMap<>();
         for (RocksGroupState state : open.values()) {
-            before.put(state, new long[] {state.generation(), state.appliedIndex()});
+            before.put(state, new long[] {state.generation(), state.writeGathered()});
         }
         if (!database.flush()) {
             return false;

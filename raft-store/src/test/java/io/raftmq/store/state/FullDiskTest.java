@@ -122,6 +122,30 @@ class FullDiskTest {
         }
     }
 
+    @Test
+    void gatheredPutsThatRocksDbRefusesAreKeptAndNotVouchedFor() throws Exception {
+        try (SmallDisk disk = SmallDisk.mounted(directory, 16);
+                StateStore store = open(disk.directory(), () -> PLENTY)) {
+            RocksGroupState quiet = store.group(new GroupId(3, 2));
+            put(store, 100);
+            disk.fill();
+            assertThat(store.flushIfRoom()).isFalse();
+            putAtOnceUntilRefused(store).close();
+            try (StateBatch batch = quiet.newBatch()) {
+                batch.put(key(1), new byte[] {7});
+                assertThat(batch.commitAtOnce(1, 1)).isTrue();
+            }
+
+            assertThat(quiet.writeGathered()).isZero();
+            assertThat(quiet.get(key(1))).containsExactly(7);
+            disk.free();
+            put(store, 1);
+            store.flush();
+
+            assertThat(quiet.flushedAppliedIndex()).isEqualTo(1);
+        }
+    }
+
     private StateBatch putAtOnceUntilRefused(StateStore store) {
         for (int i = 0; i < 10_000; i++) {
             StateBatch batch = store.group(GROUP).newBatch();

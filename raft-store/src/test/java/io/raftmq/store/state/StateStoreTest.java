@@ -220,7 +220,7 @@ class StateStoreTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Path copy(Path from, Path to) throws IOException {
+    static Path copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
         try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
