@@ -254,7 +254,7 @@ public final class BatchingProducer implements Producer {
                 timeToLive == null ? MessageRecord.UNSET : timeToLive.toMillis());
     }
 
-    private TopicSenders routed(String topic) {
+    TopicSenders routed(String topic) {
         TopicSenders senders = topics.get(topic);
         if (senders == null) {
             routeSearch.await(topic, options.autoCreateTopics(), options.maxBlock());

@@ -54,7 +54,12 @@ final class PartitionChoice {
             return KeyedPartition.of(group, orderedPartitions);
         }
         String key = message.partitionKey() != null ? message.partitionKey() : message.dedupeKey();
-        return key != null ? KeyedPartition.of(key, partitions) : Math.floorMod(current.get(), partitions);
+        return key != null ? KeyedPartition.of(key, partitions) : inTurn(partitions);
+    }
+
+    /** Where messages go now that nothing binds. */
+    int inTurn(int partitions) {
+        return Math.floorMod(current.get(), partitions);
     }
 
     private static int inRange(int partition, int partitions, FailureCode code, String how) {
@@ -71,12 +76,12 @@ final class PartitionChoice {
      * @param enough whether its batch left or is big enough to
      */
     void went(int partition, boolean enough, int partitions) {
+        if (!enough) {
+            return;
+        }
         int seen = current.get();
         if (Math.floorMod(seen, partitions) != partition) {
             return; // another thread has moved on already
-        }
-        if (!enough) {
-            return;
         }
         int next = seen + 1;
         for (int tried = 1; tried < partitions && !hasLeader.test(Math.floorMod(next, partitions)); tried++) {

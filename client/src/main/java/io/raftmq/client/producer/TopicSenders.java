@@ -74,11 +74,27 @@ final class TopicSenders {
     /** Chooses a partition and gives the message to its sender. */
     void append(Message message, MessageRecord encoded, int size, PendingSend send) {
         Spread over = spread(routes.peek(topic));
-        boolean bound = choice.isBound(message);
-        int partition = choice.choose(message, over.partitions(), over.ordered());
-        boolean enough = sender(partition).append(encoded, size, send, bound);
-        if (!bound) {
-            choice.went(partition, enough, over.partitions());
+        if (choice.isBound(message)) {
+            sender(choice.choose(message, over.partitions(), over.ordered())).append(encoded, size, send, true);
+        } else {
+            appendInTurn(encoded, size, send, over.partitions());
+        }
+    }
+
+    /**
+     * The turn is looked at, and passed on, under the sender's lock. Threads queue there just while a batch is finished, and their messages
+     * would stay behind it, for a request of their own.
+     */
+    private void appendInTurn(MessageRecord encoded, int size, PendingSend send, int partitions) {
+        while (true) {
+            int partition = choice.inTurn(partitions);
+            PartitionSender sender = sender(partition);
+            synchronized (sender) {
+                if (choice.inTurn(partitions) == partition) {
+                    choice.went(partition, sender.append(encoded, size, send, false), partitions);
+                    return;
+                }
+            }
         }
     }
 

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A producer that has much on its way. Partition N of a topic is led by broker N modulo 3, plus 1. */
 class BusyProducerTest {
@@ -67,6 +69,31 @@ class BusyProducerTest {
         busyWith(2);
         producer.sendAsync(message(2)).orTimeout(30, TimeUnit.SECONDS).join();
         assertThat(held).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    @Timeout(60)
+    void aMessageThatWaitedWhileABatchLeftGoesWithTheNextOnes() throws Exception {
+        cluster.createTopic("t", 2);
+        Message unbound = Message.of("t", new byte[1]);
+        int first = producer.send(unbound).partition();
+        PartitionSender ofFirst =
+                ((BatchingProducer) producer).routed("t").all().get(0);
+        producer.send(unbound);
+        FutureTask<SendReceipt> late = new FutureTask<>(() -> producer.send(unbound));
+        Thread waiting = new Thread(late);
+
+        CompletableFuture<SendReceipt> leaving;
+        synchronized (ofFirst) {
+            waiting.start();
+            while (waiting.isAlive() && waiting.getState() != Thread.State.BLOCKED) {
+                Thread.onSpinWait();
+            }
+            leaving = producer.sendAsync(unbound);
+        }
+
+        assertThat(leaving.get().partition()).isEqualTo(first);
+        assertThat(late.get().partition()).isNotEqualTo(first);
     }
 
     /** Three messages each: without gathering, the first two of each partition would leave at once, by themselves. */
