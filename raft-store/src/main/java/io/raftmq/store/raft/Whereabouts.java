@@ -95,7 +95,7 @@ final class Whereabouts implements Place {
         try {
             task.run();
         } finally {
-            CURRENT.remove();
+            CURRENT.set(null); // to remove it calls into the JVM, for each step
         }
     }
 }

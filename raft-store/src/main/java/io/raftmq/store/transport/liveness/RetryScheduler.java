@@ -25,7 +25,7 @@ public final class RetryScheduler implements Scheduler {
         try {
             handler.run();
         } finally {
-            RETRY_MILLIS.remove();
+            RETRY_MILLIS.set(null); // to remove it calls into the JVM, for each answer
         }
     }
 
