@@ -1,6 +1,5 @@
 package peers;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,8 +32,7 @@ final class Warm {
 
     /** This client, and the brokers for what it has them do, in turns that begin within upSecs=. Answers how many messages that took. */
     static long up(Driver.Sender sender, int size) throws Exception {
-        List<Long> all = new ArrayList<>(Bench.pids.values());
-        all.add(ProcessHandle.current().pid());
+        List<Long> all = Bench.allJvms();
         AtomicLong sent = new AtomicLong();
         for (long end = System.nanoTime() + Bench.i("upSecs", 15) * 1_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
         return sent.get();

@@ -54,6 +54,7 @@ public final class Report {
             new Figure("serverCpuSPerM", "CPU seconds of all servers a million", false),
             new Figure("clientCpuSPerM", "CPU seconds of the client a million", false),
             new Figure("rssPerNodeMiB", "RSS of a server, MiB", false),
+            new Figure("compilingS", "CPU seconds of servers and client that went to compilers", false),
             new Figure("otherCpuS", "CPU seconds of anything else meanwhile", false),
             new Figure("stealS", "CPU seconds that the host took away", false));
 
