@@ -24,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -228,11 +229,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private void reconcile() {
         MetadataImage now = image.get();
-        for (Partition partition : now.partitions().values()) {
-            if (partition.belongsTo(self) && !quarantine.holds(partition.id())) {
-                now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic));
-            }
-        }
+        // Last those that are to lead: they ask for votes at once, in vain if the other nodes have not started their
+        // replicas.
+        hostAll(now, partition -> !preferredLeader(partition).equals(self));
+        hostAll(now, partition -> preferredLeader(partition).equals(self));
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());
         leaving.removeIf(id -> !isToGo(id));
@@ -247,6 +247,18 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
     }
 
+    private void hostAll(MetadataImage now, Predicate<Partition> which) {
+        for (Partition partition : now.partitions().values()) {
+            if (which.test(partition) && partition.belongsTo(self) && !quarantine.holds(partition.id())) {
+                now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic));
+            }
+        }
+    }
+
+    private static PeerAddress preferredLeader(Partition partition) {
+        return partition.replicas().get(0).peer();
+    }
+
     private void host(Partition partition, Topic topic) {
         GroupId id = partition.id();
         boolean sync = topic.config().syncBeforeAck();
@@ -258,9 +270,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         notStarted.remove(id);
         PartitionRuntime runtime = new PartitionRuntime(id, services, this);
         try {
-            PeerAddress preferred = partition.replicas().get(0).peer();
             RaftGroup group = store.start(
-                    new GroupOptions(id, partition.initialVotersFor(self), preferred, sync, runtime.loop()), runtime);
+                    new GroupOptions(
+                            id, partition.initialVotersFor(self), preferredLeader(partition), sync, runtime.loop()),
+                    runtime);
             runtime.attach(group);
             partitions.put(
                     runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final Consumer<NodeAddress> keepInTouch;
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
+    private final AtomicLong started = new AtomicLong();
     private final ScheduledThreadPoolExecutor clock;
     // On the clock's thread:
     private final ElectionTurns turns = new ElectionTurns();
@@ -72,8 +74,9 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     public ReplicaElections add(
             Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
         ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, System::nanoTime);
+        long number = started.incrementAndGet();
         if (firstLeader != null) {
-            replica.giveHeadStart(firstLeader);
+            replica.giveHeadStart(firstLeader, () -> started.get() - number);
         }
         replicas.put(replica.group, replica);
         replica.voters().forEach(keepInTouch);

@@ -41,9 +41,6 @@ public final class ReplicaElections {
 
     private static final long UNREST_REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Nodes start the replicas of a large topic seconds apart. */
-    private static final long HEAD_START_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     final String group;
     private final Node node;
     private final Predicate<NodeAddress> isSuspect;
@@ -86,9 +83,7 @@ public final class ReplicaElections {
     private final AtomicInteger refusals = new AtomicInteger();
 
     /** Who is to lead a new group, until any leader is heard. */
-    private volatile @Nullable NodeAddress firstLeader;
-
-    private final long startedNanos;
+    private volatile @Nullable HeadStart firstLeader;
 
     /** @param clock monotonic, ns */
     ReplicaElections(
@@ -99,7 +94,6 @@ public final class ReplicaElections {
             LongSupplier clock) {
         this.clock = clock;
         this.lastWellNanos = clock.getAsLong();
-        this.startedNanos = lastWellNanos;
         this.unrestNanos = lastWellNanos - UNREST_NANOS;
         this.askedNanos = lastWellNanos - 2 * COLLECTING_NANOS;
         this.leaderHeardNanos = lastWellNanos;
@@ -131,16 +125,16 @@ public final class ReplicaElections {
     }
 
     /** The group is new. Any other first leader would have to hand it over to {@code preferred}, which is a second election. */
-    void giveHeadStart(PeerId preferred) {
-        firstLeader = addressOf(preferred);
+    void giveHeadStart(PeerId preferred, LongSupplier startedSince) {
+        firstLeader = new HeadStart(addressOf(preferred), clock.getAsLong(), startedSince);
     }
 
     /** Who alone stands for election now; null if nobody had a head start, or it is over, or its node seems dead. */
     @Nullable
     NodeAddress headStart() {
-        NodeAddress first = firstLeader;
-        return first != null && clock.getAsLong() - startedNanos < HEAD_START_NANOS && !isSuspect.test(first)
-                ? first
+        HeadStart first = firstLeader;
+        return first != null && first.lasts(clock.getAsLong()) && !isSuspect.test(first.leader())
+                ? first.leader()
                 : null;
     }
 

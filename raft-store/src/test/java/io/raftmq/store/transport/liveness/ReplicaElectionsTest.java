@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ReplicaElectionsTest {
@@ -200,7 +201,7 @@ class ReplicaElectionsTest {
     @Test
     void aHeadStartHoldsWhileItsNodeLivesAndForThreeSeconds() {
         ReplicaElections voter = replica(State.STATE_FOLLOWER);
-        voter.giveHeadStart(THIRD);
+        voter.giveHeadStart(THIRD, () -> 0);
         assertThat(voter.mayAttempt(now)).isFalse();
 
         suspects.add(ReplicaElections.addressOf(THIRD));
@@ -213,9 +214,23 @@ class ReplicaElectionsTest {
     }
 
     @Test
+    void aHeadStartGrowsWithTheReplicasThatStartMeanwhileButHasAnEnd() {
+        AtomicLong started = new AtomicLong();
+        ReplicaElections voter = replica(State.STATE_FOLLOWER);
+        voter.giveHeadStart(THIRD, started::get);
+
+        started.set(1_000);
+        now += TimeUnit.SECONDS.toNanos(12);
+        assertThat(voter.mayAttempt(now)).isFalse();
+        started.set(1_000_000);
+        now += TimeUnit.SECONDS.toNanos(18);
+        assertThat(voter.mayAttempt(now)).isTrue();
+    }
+
+    @Test
     void aHeadStartIsForTheFirstElectionOnly() {
         ReplicaElections voter = replica(State.STATE_FOLLOWER);
-        voter.giveHeadStart(THIRD);
+        voter.giveHeadStart(THIRD, () -> 0);
         voter.onLeaderHeard();
 
         assertThat(voter.mayAttempt(now)).isTrue();
