@@ -10,6 +10,7 @@ import io.raftmq.store.StateReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -73,6 +74,30 @@ class GatheredPutsTest {
             state.writeGathered();
         }
         commits.join();
+    }
+
+    @Test
+    void theyDoNotComeBehindAWriteThatIsUnderWay() throws InterruptedException {
+        gather(state, 1, 10);
+        try (StateBatch slow = state.newBatch()) {
+            for (int i = 0; i < 200_000; i++) {
+                slow.put(one(1), one(11));
+            }
+            Thread committing = new Thread(() -> slow.commit(2, 1));
+            committing.start();
+            while (committing.isAlive() && !isInRocksDb(committing)) {
+                Thread.onSpinWait();
+            }
+            state.writeGathered();
+            committing.join();
+        }
+
+        assertThat(state.get(one(1))).containsExactly(11);
+    }
+
+    private static boolean isInRocksDb(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("org.rocksdb.RocksDB"));
     }
 
     @Test
