@@ -229,10 +229,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private void reconcile() {
         MetadataImage now = image.get();
-        // Last those that are to lead: they ask for votes at once, in vain if the other nodes have not started their
-        // replicas.
-        hostAll(now, partition -> !preferredLeader(partition).equals(self));
-        hostAll(now, partition -> preferredLeader(partition).equals(self));
+        hostAll(now, partition -> !startsLast(partition));
+        hostAll(now, this::startsLast);
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());
         leaving.removeIf(id -> !isToGo(id));
@@ -249,10 +247,18 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private void hostAll(MetadataImage now, Predicate<Partition> which) {
         for (Partition partition : now.partitions().values()) {
-            if (which.test(partition) && partition.belongsTo(self) && !quarantine.holds(partition.id())) {
+            if (partition.belongsTo(self) && which.test(partition) && !quarantine.holds(partition.id())) {
                 now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic));
             }
         }
+    }
+
+    /**
+     * A new partition's first leader asks for votes at once, in vain if the other nodes have not started their replicas. Only a new one's
+     * wait for it: after a restart it would come too late to be elected.
+     */
+    private boolean startsLast(Partition partition) {
+        return partition.term() == 0 && preferredLeader(partition).equals(self);
     }
 
     private static PeerAddress preferredLeader(Partition partition) {
