@@ -55,8 +55,7 @@ public final class BarePipe {
 
     /** Until the compilers rest, as with the brokers. */
     private static void warm(SocketChannel channel, int batch) throws IOException, InterruptedException {
-        List<Long> all = new ArrayList<>(Bench.pids.values());
-        all.add(ProcessHandle.current().pid());
+        List<Long> all = Bench.allJvms();
         long begin, most = System.nanoTime() + 40_000_000_000L;
         double before;
         do {

@@ -59,7 +59,7 @@ public final class Report {
             new Figure("stealS", "CPU seconds that the host took away", false));
 
     private static final Map<String, String> DURABILITY = Map.of(
-            "pipe", "no broker: bytes appended to three files, acknowledged when synced on a majority; what the machine allows",
+            "pipe", "no broker: bytes written round and round in three files, acknowledged when synced on a majority; what the machine allows",
             "raftmq", "acknowledged when synced on the disks of a majority (2 of 3)",
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
             "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
