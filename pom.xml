@@ -67,6 +67,9 @@
       junit.jupiter.execution.timeout.threaddump.enabled=true
     </test.limits>
     <test.jvm.seconds>1800</test.jvm.seconds>
+    <!-- Failsafe does not know -DskipTests, and would run the chaos suite for who only wants the jars. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
   </properties>
 
   <dependencyManagement>
