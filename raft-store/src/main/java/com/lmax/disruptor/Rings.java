@@ -2,13 +2,12 @@ package com.lmax.disruptor;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where the rings of one Raft node run. JRaft makes them itself and says nothing of whose they are, but it makes them on the
- * thread that starts the node, and each is known by the name that its thread would have had.
+ * thread that starts the node, and each is known by the class that makes its events.
  *
  * @param steps of proposals and of the state machine: they do not wait
  * @param log of the log's events: they wait for the disk
@@ -33,11 +32,11 @@ public record Rings(Place steps, Place log, Place reads) {
         }
     }
 
-    /** The place of a ring that is being made, and would have had a thread of these. */
-    public static Place placeOf(ThreadFactory threads) {
+    /** The place of a ring that is being made, for such events. */
+    public static Place placeOf(EventFactory<?> events) {
         Rings given = BEING_MADE.get();
         Rings rings = given == null ? ANYWHERE : given;
-        String name = threads.newThread(() -> {}).getName();
+        String name = events.getClass().getName();
         if (name.contains(LOG)) {
             return rings.log;
         }

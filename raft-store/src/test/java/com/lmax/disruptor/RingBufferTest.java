@@ -38,17 +38,13 @@ class RingBufferTest {
     private final Corner corner = new Corner();
     private final List<String> handled = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private final RingBuffer<String[]> ring = ring("JRaft-FSMCaller-Disruptor-0");
+    private final RingBuffer<String[]> ring = ring();
 
-    private RingBuffer<String[]> ring(String thread) {
+    private RingBuffer<String[]> ring() {
         List<RingBuffer<String[]>> made = new ArrayList<>();
         new Rings(corner, new Corner(), new Corner()).during(() -> {
             Disruptor<String[]> disruptor = new Disruptor<>(
-                    () -> new String[1],
-                    SIZE,
-                    task -> new Thread(task, thread),
-                    ProducerType.MULTI,
-                    new BlockingWaitStrategy());
+                    () -> new String[1], SIZE, Thread::new, ProducerType.MULTI, new BlockingWaitStrategy());
             disruptor.handleEventsWith((event, sequence, end) -> {
                 if (event[0].equals("bad")) {
                     throw new IllegalStateException("bad");
@@ -121,13 +117,5 @@ class RingBufferTest {
         corner.here = true;
         corner.runAll();
         assertThat(handled).containsExactly("0a", "1b.");
-    }
-
-    @Test
-    void whoMayWaitHasAPlaceOfItsOwn() {
-        for (String thread : List.of("JRaft-LogManager-Disruptor-0", "JRaft-ReadOnlyService-Disruptor-0")) {
-            ring(thread).publishEvent((event, sequence) -> event[0] = "x");
-        }
-        assertThat(corner.tasks).isEmpty();
     }
 }

@@ -22,13 +22,13 @@ public final class Disruptor<T> {
     /**
      * A ring to be.
      *
-     * @param threads not used, but to know whose ring it is: {@link Rings} says where its events are handled
+     * @param threads not used: {@link Rings} says where its events are handled
      */
     public Disruptor(
             EventFactory<T> factory, int size, ThreadFactory threads, ProducerType producers, WaitStrategy strategy) {
         this.factory = factory;
         this.size = size;
-        this.place = Rings.placeOf(threads);
+        this.place = Rings.placeOf(factory);
     }
 
     /** Takes the one handler. */

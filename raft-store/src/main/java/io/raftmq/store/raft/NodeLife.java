@@ -23,10 +23,7 @@ final class NodeLife {
      */
     synchronized void begin(Runnable whenRunning) {
         begun = true;
-        if (!node.init(options)) {
-            throw new IllegalStateException("JRaft refuses, its log says why");
-        }
-        options.started(node);
+        options.start(node);
         running = true;
         whenRunning.run();
     }

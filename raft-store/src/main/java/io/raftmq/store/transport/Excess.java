@@ -3,13 +3,17 @@ package io.raftmq.store.transport;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.reflect.Field;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What JRaft makes for each group, and a node with thousands of them cannot afford: a thread that looks now and then whether
@@ -25,14 +29,51 @@ final class Excess {
     private static final Field READ_SCANNER = field(ReadOnlyServiceImpl.class, "scheduledExecutorService");
     private static final Field CALLBACKS = field(AbstractClientService.class, "rpcExecutor");
 
+    /**
+     * Overlooked is only a barrier that waits while a follower takes in a fetched state: nobody tells it that this applied what it
+     * waits for. It times out long before that thread would look, and its caller asks again.
+     */
+    private static final ScheduledExecutorService NO_SCANNER = dropsAll();
+
     private Excess() {}
 
-    /** Takes it from a node that has just been started. */
+    private static ScheduledExecutorService dropsAll() {
+        ScheduledExecutorService ended = new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
+        ended.shutdown();
+        return ended;
+    }
+
+    /**
+     * Options with which {@code node} never starts that thread. JRaft asks them for the size of its ring of read barriers after it
+     * has made the thread's executor, and before it gives that its task.
+     */
+    static RaftOptions withoutScanner(Supplier<@Nullable Node> node) {
+        return new RaftOptions() {
+            @Override
+            public int getDisruptorBufferSize() {
+                Node starting = node.get();
+                if (starting != null) {
+                    dismissScanner(starting);
+                }
+                return super.getDisruptorBufferSize();
+            }
+        };
+    }
+
+    private static void dismissScanner(Node node) {
+        try {
+            Object reads = READS.get(node);
+            if (reads != null) {
+                READ_SCANNER.set(reads, NO_SCANNER);
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Takes the room for calls from a node that has just been started. */
     static void cut(Node node) {
         try {
-            // Overlooked is only one that waits while a follower takes in a fetched state: nobody tells it that this
-            // applied what it waits for. It times out long before that thread would look, and its caller asks again.
-            ((ScheduledExecutorService) READ_SCANNER.get(READS.get(node))).shutdownNow();
             // As JRaft makes it, but for a queue that takes room only when it is used.
             ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
                     0,

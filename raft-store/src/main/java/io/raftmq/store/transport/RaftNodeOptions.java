@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * RaftNodeOptions options = new RaftNodeOptions(transport);   // sets election timeout, shared timers and pools
  * options.setFsm(...); options.setLogUri(...); ...            // everything else as with any NodeOptions
- * Node node = RaftServiceFactory.createAndInitRaftNode(groupId, peerId, options);
- * options.started(node);                                      // once; from now on elections are hastened
+ * Node node = RaftServiceFactory.createRaftNode(groupId, peerId);
+ * options.start(node);                                        // once; from now on elections are hastened
  * ...                                                         // in StateMachine.onConfigurationCommitted:
  * options.votersChanged(conf.getPeers());
  * ...
@@ -68,7 +68,7 @@ public final class RaftNodeOptions extends NodeOptions {
         this.transport = transport;
         this.quiet = transport.hasNodeLiveness();
         setElectionTimeoutMs(STOCK_ELECTION_TIMEOUT_MILLIS);
-        setRaftOptions(getRaftOptions());
+        setRaftOptions(Excess.withoutScanner(() -> node));
         setDisableCli(true);
         setSharedElectionTimer(true);
         setSharedVoteTimer(true);
@@ -143,15 +143,19 @@ public final class RaftNodeOptions extends NodeOptions {
     }
 
     /**
-     * Tells the transport that {@code node}, made with these options, runs.
+     * Starts {@code node} with these options, and tells the transport that it runs.
      *
      * @throws IllegalArgumentException if lease reads were switched on
+     * @throws IllegalStateException if it does not start
      */
-    public void started(Node node) {
+    public void start(Node node) {
         if (getRaftOptions().getReadOnlyOptions() != ReadOnlyOption.ReadOnlySafe) {
             throw new IllegalArgumentException("lease reads are not safe with this transport's timers");
         }
         this.node = node;
+        if (!node.init(this)) {
+            throw new IllegalStateException("JRaft refuses, its log says why");
+        }
         Excess.cut(node);
         if (quiet) {
             elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, this::showLeader);

@@ -50,9 +50,9 @@ final class TestNode {
         raft.setDisruptorBufferSize(1024);
         raft.setApplyBatch(128);
         raft.setMaxReplicatorInflightMsgs(16);
-        Node node = RaftServiceFactory.createAndInitRaftNode(group, peer, options);
+        Node node = RaftServiceFactory.createRaftNode(group, peer);
+        options.start(node);
         replicas.put(group, new Replica(node, options, machine));
-        options.started(node);
     }
 
     Replica replica(String group) {
