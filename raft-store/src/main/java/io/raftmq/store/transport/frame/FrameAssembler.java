@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into frames. A frame that lies whole in what came from the socket is taken as a slice of it;
- * otherwise one buffer of exactly its length is allocated, once its header has been checked, and each byte is copied into
+ * Cuts a stream of bytes into frames. A frame that lies whole in what came from the socket, and is a fair part of it, is taken
+ * as a slice; otherwise one buffer of exactly its length is allocated, once its header has been checked, and each byte is copied into
  * it once. It grows as bytes come, so that a header alone makes nobody allocate a large body. It lies on the heap, where a
  * payload can be a view of it: Protobuf copies what does not.
  *
@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class FrameAssembler implements AutoCloseable {
     /** What is allocated at once on the strength of a header alone. */
     private static final int FIRST_ALLOCATION = 1024 * 1024;
+    /** A frame that is a smaller part of the socket's buffer is no slice of it, lest it keeps all of that while it waits in a lane. */
+    private static final int SMALLEST_SHARE = 16;
 
     private final ByteBufAllocator allocator;
     private final Consumer<Frame> sink;
@@ -60,7 +62,7 @@ public final class FrameAssembler implements AutoCloseable {
         int start = in.readerIndex();
         FrameHeader header = FrameHeader.read(in, maxBody);
         int end = start + FrameHeader.LENGTH + header.bodyLength();
-        if (end > in.writerIndex()) {
+        if (end > in.writerIndex() || end - start < in.capacity() / SMALLEST_SHARE) {
             in.readerIndex(start);
             return false;
         }

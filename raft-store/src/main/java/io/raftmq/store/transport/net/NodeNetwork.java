@@ -67,6 +67,7 @@ public final class NodeNetwork implements AutoCloseable {
                 .option(ChannelOption.SO_BACKLOG, 256)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, Sockets.ALLOCATOR)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, Sockets.longReads())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Sockets.WATER_MARK)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override

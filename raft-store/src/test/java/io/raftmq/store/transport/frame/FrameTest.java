@@ -139,6 +139,20 @@ class FrameTest {
     }
 
     @Test
+    void aSmallFrameThatWaitsDoesNotKeepALongRead() {
+        ByteBuf small = FrameCodec.encode(allocator, FrameKind.REQUEST, 7, vote(), MAX_BODY);
+        ByteBuf read = allocator.directBuffer(256 << 10).writeBytes(small);
+        small.release();
+        List<Frame> frames = new ArrayList<>();
+        try (FrameAssembler assembler = new FrameAssembler(allocator, MAX_BODY, frames::add)) {
+            assembler.accept(read);
+        }
+        assertThat(read.release()).as("nobody else holds it").isTrue();
+        assertThat(frames).singleElement().extracting(FrameCodec::decode).isEqualTo(vote());
+        frames.forEach(Frame::release);
+    }
+
+    @Test
     void survivesRandomBytes() {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
