@@ -55,7 +55,19 @@ final class LeaderDuties {
     /** Reports and leads on all partitions led here, and has them forget deleted consumer groups. */
     void attend(MetadataImage image) {
         deletedGroups.attend(partitions.all(), image);
-        partitions.all().forEach(runtime -> attend(image, runtime));
+        // Apart from the look at all of them, for the same reason as the host's starts.
+        partitions.all().stream()
+                .filter(runtime -> needsAttention(image, runtime))
+                .toList()
+                .forEach(runtime -> attend(image, runtime));
+    }
+
+    private static boolean needsAttention(MetadataImage image, PartitionRuntime runtime) {
+        long term = runtime.status().servingTerm();
+        return term > 0
+                && image.partition(runtime.id())
+                        .filter(known -> !known.isAtRest(term, runtime.status().reportVersion()))
+                        .isPresent();
     }
 
     /** Reports and leads on one partition, if it is led here. */

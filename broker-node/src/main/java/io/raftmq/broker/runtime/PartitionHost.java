@@ -11,6 +11,7 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -229,8 +229,12 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private void reconcile() {
         MetadataImage now = image.get();
-        hostAll(now, partition -> !startsLast(partition));
-        hostAll(now, this::startsLast);
+        // Found first, started afterwards: the JVM would compile all of a start into a loop over every partition.
+        List<Partition> missing = now.partitions().values().stream()
+                .filter(partition -> isMissing(now, partition))
+                .sorted(Comparator.comparing(this::startsLast))
+                .toList();
+        missing.forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());
         leaving.removeIf(id -> !isToGo(id));
@@ -245,12 +249,18 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
     }
 
-    private void hostAll(MetadataImage now, Predicate<Partition> which) {
-        for (Partition partition : now.partitions().values()) {
-            if (partition.belongsTo(self) && which.test(partition) && !quarantine.holds(partition.id())) {
-                now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic));
-            }
-        }
+    /** Whether a replica should run here and does not, or not as its topic says. */
+    private boolean isMissing(MetadataImage now, Partition partition) {
+        GroupId id = partition.id();
+        return partition.belongsTo(self)
+                && !quarantine.holds(id)
+                && now.topic(id.topicUid())
+                        .filter(topic -> !runsAs(id, topic.config().syncBeforeAck()))
+                        .isPresent();
+    }
+
+    private boolean runsAs(GroupId id, boolean sync) {
+        return partitions.get(id) != null && Boolean.valueOf(sync).equals(syncOf.get(id));
     }
 
     /**
@@ -268,8 +278,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private void host(Partition partition, Topic topic) {
         GroupId id = partition.id();
         boolean sync = topic.config().syncBeforeAck();
-        if (partitions.get(id) != null && Boolean.valueOf(sync).equals(syncOf.get(id))) {
-            return;
+        if (quarantine.holds(id)) {
+            return; // since it was found missing: other starts may have taken seconds
         }
         stop(id);
         syncOf.put(id, sync);

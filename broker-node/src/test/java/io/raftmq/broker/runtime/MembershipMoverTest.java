@@ -85,6 +85,31 @@ class MembershipMoverTest {
     }
 
     /** The partition after this leader's report of that version, of the membership that the group has now. */
+    @Test
+    void aPartitionIsAtRestJustIfItsLeaderWouldNeitherReportNorStep() {
+        Partition placed = Partition.placed(group.id(), List.of(A));
+        assertThat(isLeftAlone(shown(placed, 1))).isTrue();
+        assertThat(isLeftAlone(placed)).as("never reported").isFalse();
+        assertThat(isLeftAlone(shown(placed, 0))).as("an older report").isFalse();
+        assertThat(isLeftAlone(shown(placed.withTargets(List.of(NEW)), 1)))
+                .as("a move")
+                .isFalse();
+        group.membership = new Membership(Set.of(A.peer()), Set.of(NEW.peer()));
+        assertThat(isLeftAlone(shown(placed, 1)))
+                .as("the learner of a move that was cancelled")
+                .isFalse();
+    }
+
+    /** Whether the mover does nothing for it, which is what the partition must say of itself. */
+    private boolean isLeftAlone(Partition known) {
+        reports.clear();
+        group.changes.clear();
+        new MembershipMover(1, (id, report) -> reports.add(report)).attend(group, known, TERM, 1);
+        boolean nothingDone = reports.isEmpty() && group.changes.isEmpty();
+        assertThat(known.isAtRest(TERM, 1)).isEqualTo(nothingDone);
+        return nothingDone;
+    }
+
     private Partition shown(Partition before, long version) {
         List<Replica> learners = group.membership.learners().stream()
                 .map(peer -> new Replica(2, peer))

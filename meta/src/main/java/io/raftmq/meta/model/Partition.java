@@ -137,6 +137,11 @@ public record Partition(
         return term == reportTerm && reportVersion == version;
     }
 
+    /** Whether the leader whose last report is this one has nothing to do for the membership: it is known, and as wanted. */
+    public boolean isAtRest(long reportTerm, long version) {
+        return shows(reportTerm, version) && !moving() && learners.isEmpty();
+    }
+
     /** Whether a report of that term and version tells nothing new. */
     public boolean knowsBetter(long reportTerm, long version) {
         return reportTerm < term || (reportTerm == term && version <= reportVersion);
