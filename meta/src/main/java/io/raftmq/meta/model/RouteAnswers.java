@@ -8,7 +8,6 @@ import io.raftmq.client.wire.proto.TopicInfo;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.store.GroupId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -118,16 +117,16 @@ public final class RouteAnswers {
         Optional<Node> leader = now != null
                 ? image.nodeAt(now.leader())
                 : image.node(partition.leader()).filter(Node::alive);
-        return PartitionInfo.newBuilder()
+        PartitionInfo.Builder info = PartitionInfo.newBuilder()
                 .setPartition(partition.id().partition())
                 .setLeader(leader.map(Node::id).orElse(NO_NODE))
-                .setLeaderTerm(now != null ? now.term() : partition.term())
-                .addAllReplicas(nodeIds(partition.replicas()))
-                .addAllTargetReplicas(nodeIds(partition.targets()))
-                .build();
-    }
-
-    private static List<Integer> nodeIds(List<Replica> replicas) {
-        return replicas.stream().map(Replica::node).toList();
+                .setLeaderTerm(now != null ? now.term() : partition.term());
+        for (Replica replica : partition.replicas()) {
+            info.addReplicas(replica.node());
+        }
+        for (Replica target : partition.targets()) {
+            info.addTargetReplicas(target.node());
+        }
+        return info.build();
     }
 }

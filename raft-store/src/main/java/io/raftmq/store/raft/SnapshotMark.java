@@ -5,7 +5,6 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.state.LocalChanges;
 import io.raftmq.store.state.StateStore;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +45,11 @@ record SnapshotMark(GroupConfiguration lastIncluded, long importedUpTo) {
     }
 
     static SnapshotMark read(StateStore store, GroupId group) {
-        List<SnapshotMark> found = new ArrayList<>();
-        store.readLocal(group, LocalKinds.SNAPSHOT, (index, value) -> found.add(decode(value)));
-        return found.isEmpty() ? NONE : found.get(0);
+        byte @Nullable [] value = store.readLocal(group, LocalKinds.SNAPSHOT, 0);
+        return value == null ? NONE : decode(value);
     }
 
-    private static SnapshotMark decode(byte @Nullable [] value) {
+    private static SnapshotMark decode(byte[] value) {
         ByteBuffer buffer = ByteBuffer.wrap(value);
         if (buffer.get() != VERSION) {
             throw new IllegalArgumentException("a snapshot mark of an unknown version: upgrade this node");

@@ -118,6 +118,11 @@ public final class StateStore implements AutoCloseable {
         }
     }
 
+    /** One local record of the group, or null. */
+    public byte @Nullable [] readLocal(GroupId id, byte kind, long index) {
+        return database.get(StateKeys.local(id, kind, index));
+    }
+
     /** Calls {@code visitor} for the group's local records of one kind, by rising index. */
     public void readLocal(GroupId id, byte kind, LocalVisitor visitor) {
         byte[] prefix = ByteBuffer.allocate(StateKeys.ofGroup(StateKeys.LOCAL, id).length + 1)
