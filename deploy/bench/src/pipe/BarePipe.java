@@ -18,7 +18,8 @@ import org.HdrHistogram.Histogram;
  * The least that a broker with three replicas must do, and nothing else: batches go from a client to a leader, from it to two
  * followers, into a file each, synced, and are acknowledged by a majority. No protocol, no checks, no messages: what it
  * reaches is the ceiling that this machine sets for a broker in Java. Options: dir=, batch= (bytes), window= (batches on
- * their way), count= and warm= (messages of 1 KiB), rate= (batches a second, whatever becomes of them; else as fast as it goes)
+ * their way), count= and warm= (messages of 1 KiB), rate= (batches a second, whatever becomes of them; else as fast as it goes),
+ * bytes=keeps (else it overwrites them)
  */
 public final class BarePipe {
     private static final int MESSAGE = 1024;
@@ -71,7 +72,7 @@ public final class BarePipe {
     private static int server(List<Process> servers, Path dir, int batch, int... followers) throws IOException {
         List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java"), "-Xmx256m",
                 "-cp", System.getProperty("java.class.path"), "peers.PipeServer", dir.resolve("log" + servers.size()).toString(),
-                String.valueOf(batch)));
+                String.valueOf(batch), Bench.s("bytes", "overwrites")));
         for (int follower : followers) command.add(String.valueOf(follower));
         ProcessBuilder how = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         // Its buffer lies in huge pages, as that of RaftMQ's log does: a ceiling has whatever a broker has.

@@ -18,7 +18,8 @@ import java.util.List;
  * One replica of the bare pipe. A follower writes what comes to a file, syncs it and acknowledges; the leader also passes it on
  * to two followers first, and acknowledges what two of the three have. Whatever has arrived is synced at once: group commit.
  * The file is written round and round, past the page cache, so that nothing grows and nothing is copied: no log can be cheaper.
- * usage: PipeServer FILE BATCH_BYTES [FOLLOWER_PORT...]; prints its port
+ * One that keeps its bytes goes on behind the file's end instead, as a log must.
+ * usage: PipeServer FILE BATCH_BYTES keeps|overwrites [FOLLOWER_PORT...]; prints its port
  */
 final class PipeServer {
     static final int ACK = 8;
@@ -28,11 +29,13 @@ final class PipeServer {
     private static final long FILE_BYTES = 256 << 20;
 
     private final SocketChannel up;
+    private final boolean keeps;
     private final long[] stored = new long[3];
     private long acknowledged;
 
-    private PipeServer(SocketChannel up) {
+    private PipeServer(SocketChannel up, boolean keeps) {
         this.up = up;
+        this.keeps = keeps;
     }
 
     public static void main(String[] args) throws Exception {
@@ -46,9 +49,9 @@ final class PipeServer {
             listening.bind(new InetSocketAddress("127.0.0.1", 0));
             System.out.println(((InetSocketAddress) listening.getLocalAddress()).getPort());
             List<SocketChannel> followers = new ArrayList<>();
-            for (int k = 2; k < args.length; k++) followers.add(connect(Integer.parseInt(args[k])));
+            for (int k = 3; k < args.length; k++) followers.add(connect(Integer.parseInt(args[k])));
             try (SocketChannel up = tune(listening.accept())) {
-                new PipeServer(up).serve(log, buffer, batch, followers);
+                new PipeServer(up, args[2].equals("keeps")).serve(log, buffer, batch, followers);
             }
         }
     }
@@ -61,7 +64,7 @@ final class PipeServer {
             int batches = buffer.position() / batch;
             for (SocketChannel follower : followers) write(follower, buffer.duplicate().flip());
             buffer.limit((buffer.position() + BLOCK - 1) / BLOCK * BLOCK).position(0);
-            if (position + buffer.limit() > FILE_BYTES) position = 0;
+            if (!keeps && position + buffer.limit() > FILE_BYTES) position = 0;
             while (buffer.hasRemaining()) position += log.write(buffer, position);
             log.force(false);
             if (followers.isEmpty()) write(up, ByteBuffer.allocate(ACK * batches));

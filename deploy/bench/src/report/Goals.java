@@ -83,6 +83,7 @@ final class Goals {
         atLeast(0.5, "1 KiB: rate against the pipe's", full.overMostOf(PIPE, RATE));
         atLeast(4, "1 KiB: rate against Kafka's", full.overMostOf(KAFKA, RATE));
         atMost(6, "1 KiB: servers' CPU seconds a million", full.ours(CPU));
+        atLeast(0.5, "1 KiB, all kept: rate against the pipe's", new Workload("five million of 1 KiB, all kept").overMostOf(PIPE, RATE));
         atLeast(0.35, "1 partition: rate against the pipe's", new Workload("1 KiB, 1 partition, 4096 in flight").overMostOf(PIPE, RATE));
         atLeast(3, "128 B: rate against Kafka's", new Workload("128 B, 8 partitions, 4096 in flight").overMostOf(KAFKA, RATE));
         atLeast(4, "256 in flight: rate against the best peer's", new Workload("1 KiB, 8 partitions, 256 in flight").overMostOf(PEERS, RATE));

@@ -56,10 +56,11 @@ public final class Report {
             new Figure("rssPerNodeMiB", "RSS of a server, MiB", false),
             new Figure("compilingS", "CPU seconds of servers and client that went to compilers", false),
             new Figure("otherCpuS", "CPU seconds of anything else meanwhile", false),
-            new Figure("stealS", "CPU seconds that the host took away", false));
+            new Figure("stealS", "CPU seconds that the host took away", false),
+            new Figure("diskWriteMs", "ms that the disk took for a write, on average", false));
 
     private static final Map<String, String> DURABILITY = Map.of(
-            "pipe", "no broker: bytes written round and round in three files, acknowledged when synced on a majority; what the machine allows",
+            "pipe", "no broker: bytes written round and round in three files (where all are kept: appended), acknowledged when synced on a majority; what the machine allows",
             "raftmq", "acknowledged when synced on the disks of a majority (2 of 3)",
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
             "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
