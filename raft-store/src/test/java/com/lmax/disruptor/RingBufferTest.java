@@ -38,13 +38,13 @@ class RingBufferTest {
     private final Corner corner = new Corner();
     private final List<String> handled = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private final RingBuffer<String[]> ring = ring();
+    private final RingBuffer<String[]> ring = ring(() -> new String[1]);
 
-    private RingBuffer<String[]> ring() {
+    private RingBuffer<String[]> ring(EventFactory<String[]> events) {
         List<RingBuffer<String[]>> made = new ArrayList<>();
         new Rings(corner, new Corner(), new Corner()).during(() -> {
-            Disruptor<String[]> disruptor = new Disruptor<>(
-                    () -> new String[1], SIZE, Thread::new, ProducerType.MULTI, new BlockingWaitStrategy());
+            Disruptor<String[]> disruptor =
+                    new Disruptor<>(events, SIZE, Thread::new, ProducerType.MULTI, new BlockingWaitStrategy());
             disruptor.handleEventsWith((event, sequence, end) -> {
                 if (event[0].equals("bad")) {
                     throw new IllegalStateException("bad");
@@ -117,5 +117,20 @@ class RingBufferTest {
         corner.here = true;
         corner.runAll();
         assertThat(handled).containsExactly("0a", "1b.");
+    }
+
+    @Test
+    void whoMayWaitHasAPlaceOfItsOwn() {
+        class LogManagerEvents implements EventFactory<String[]> {
+            @Override
+            public String[] newInstance() {
+                return new String[1];
+            }
+        }
+        class ReadOnlyServiceEvents extends LogManagerEvents {}
+        for (EventFactory<String[]> events : List.of(new LogManagerEvents(), new ReadOnlyServiceEvents())) {
+            ring(events).publishEvent((event, sequence) -> event[0] = "x");
+        }
+        assertThat(corner.tasks).isEmpty();
     }
 }

@@ -84,7 +84,6 @@ class MembershipMoverTest {
         assertThat(group.changes).containsOnlyKeys("addLearners");
     }
 
-    /** The partition after this leader's report of that version, of the membership that the group has now. */
     @Test
     void aPartitionIsAtRestJustIfItsLeaderWouldNeitherReportNorStep() {
         Partition placed = Partition.placed(group.id(), List.of(A));
@@ -110,6 +109,7 @@ class MembershipMoverTest {
         return nothingDone;
     }
 
+    /** The partition after this leader's report of that version, of the membership that the group has now. */
     private Partition shown(Partition before, long version) {
         List<Replica> learners = group.membership.learners().stream()
                 .map(peer -> new Replica(2, peer))
