@@ -54,10 +54,10 @@ public final class BarePipe {
         Bench.report();
     }
 
-    /** Until the compilers rest, as with the brokers. */
+    /** Until the compilers rest, as with the brokers; but only once if the bytes are kept, for each turn takes more of the disk. */
     private static void warm(SocketChannel channel, int batch) throws IOException, InterruptedException {
         List<Long> all = Bench.allJvms();
-        long begin, most = System.nanoTime() + 40_000_000_000L;
+        long begin, most = System.nanoTime() + (Bench.s("bytes", "").equals("keeps") ? 0 : 40_000_000_000L);
         double before;
         do {
             begin = System.nanoTime();
