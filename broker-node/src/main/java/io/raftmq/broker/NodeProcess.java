@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 final class NodeProcess {
     static final int STOPPED = 0;
     static final int BAD_CONFIGURATION = 1;
-    static final int FAULT = 70;
 
     private NodeProcess() {}
 
@@ -23,7 +22,7 @@ final class NodeProcess {
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
         CountDownLatch stop = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(STOPPED);
-        BrokerNode node = new BrokerNode(config, (what, cause) -> die(log, what, cause), why -> {
+        BrokerNode node = new BrokerNode(config, new SuddenEnd(log), why -> {
             log.error("node {}: stops: {}", config.nodeId(), why);
             exitCode.set(StartException.NOT_TAKEN);
             stop.countDown();
@@ -44,7 +43,7 @@ final class NodeProcess {
             log.error("node {}: unexpected fault while starting", config.nodeId(), e);
             err.println("cannot start, by a fault of its own: " + e);
             err.flush();
-            exitCode.set(FAULT);
+            exitCode.set(SuddenEnd.EXIT_CODE);
         }
         return exitCode.get();
     }
@@ -56,11 +55,5 @@ final class NodeProcess {
     private static void rememberNamesForAMoment() {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-    }
-
-    /** Without unwinding anything: what is in memory is not to be trusted any more. */
-    private static void die(Logger log, String what, Throwable cause) {
-        log.error("fatal: {}", what, cause);
-        Runtime.getRuntime().halt(FAULT);
     }
 }

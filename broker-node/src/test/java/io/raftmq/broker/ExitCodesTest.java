@@ -177,23 +177,10 @@ class ExitCodesTest {
                 all.entrySet().stream()
                         .map(each -> each.getKey() + " = " + each.getValue())
                         .collect(Collectors.joining("\n")));
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp",
-                classPath(),
-                Main.class.getName(),
-                "server",
-                "--config",
-                file.toString()));
-        command.addAll(List.of(options));
+        List<String> words = new ArrayList<>(List.of("server", "--config", file.toString()));
+        words.addAll(List.of(options));
         Path output = Files.createTempFile(dir, "node", ".out");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        Process process = Jvms.start(output, Main.class, words.toArray(String[]::new));
         processes.add(process);
         return new Started(process, output);
     }
@@ -213,10 +200,5 @@ class ExitCodesTest {
         } finally {
             started.process.destroyForcibly();
         }
-    }
-
-    /** Under Surefire the JVM's own class path is a single jar that names the others. */
-    private static String classPath() {
-        return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     }
 }
