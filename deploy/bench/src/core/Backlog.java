@@ -24,7 +24,7 @@ final class Backlog {
         AtomicLong failed = new AtomicLong();
         long from = System.nanoTime();
         try (Driver.Sender sender = d.sender(topic, filling)) {
-            Bench.blast(sender, (stamp, seq) -> body(seq), count, 2, IN_FLIGHT, null, failed);
+            Bench.blast(sender, (stamp, seq) -> body(seq), Bench.messages(count), 2, IN_FLIGHT, null, failed);
         }
         double seconds = (System.nanoTime() - from) / 1e9;
         Paced full = paced(d, topic, parts, rate);

@@ -11,6 +11,8 @@ final class Warm {
 
     /** Compilers rest that use less than so much of a core. */
     private static final double REST = 0.06;
+    /** Compilers count calls, and a disk counts bytes: a fast broker's would be worn out before anything is measured. */
+    private static final int MOST_BYTES_A_STEP = 32 << 20;
     private static final int[] ON_THEIR_WAY = {1, 16, 256, 4096};
 
     /** The brokers, for as long as those of each broker need, within bounds. A new topic now and then, for that has them compile anew. */
@@ -38,16 +40,15 @@ final class Warm {
         return sent.get();
     }
 
-    /** Sends with one, some and many messages on their way, each for a second; answers whether the compilers rested meanwhile. */
+    /** Sends with one, some and many messages on their way, each for a second at most; answers whether the compilers rested meanwhile. */
     private static boolean turn(Driver.Sender sender, int size, Collection<Long> jvms, AtomicLong sent) throws Exception {
         long begin = System.nanoTime();
         double before = Proc.compilers(jvms);
         for (int wished : ON_THEIR_WAY) {
             int inflight = Math.max(wished, Bench.i("batch", 1)); // a batch that is made by hand leaves only when it is full
-            int count = Math.max(256, 4 * inflight);
-            for (long end = System.nanoTime() + 1_000_000_000L; System.nanoTime() < end; sent.addAndGet(count)) {
-                Bench.blast(sender, (stamp, seq) -> Bench.payload(size, stamp, SEQUENCE), count, 1, inflight, null, new AtomicLong());
-            }
+            Bench.Length second = Bench.forSeconds(1), few = Bench.messages(MOST_BYTES_A_STEP / size);
+            sent.addAndGet(Bench.blast(sender, (stamp, seq) -> Bench.payload(size, stamp, SEQUENCE),
+                    (number, nanos) -> second.takes(number, nanos) && few.takes(number, nanos), 1, inflight, null, new AtomicLong()));
         }
         return Proc.compilers(jvms) - before < REST * (System.nanoTime() - begin) / 1e9;
     }
