@@ -74,8 +74,10 @@ class PushConsumerTest {
         return Objects.requireNonNull(topic.partition(partition).groups.get("g"));
     }
 
+    /** The first message goes to partition 0. A consumer may be done with it, and closed, before the other has heard of the group. */
     private int outstanding() {
-        return group(0).outstanding() + group(1).outstanding();
+        FakeGroup other = topic.partition(1).groups.get("g");
+        return group(0).outstanding() + (other == null ? 0 : other.outstanding());
     }
 
     @Test
