@@ -162,13 +162,8 @@ public final class FakeBroker {
             if (answer == null) {
                 frame.retain();
                 var unused = ctx.executor()
-                        .schedule(
-                                () -> {
-                                    serve(ctx, frame, fault);
-                                    frame.release();
-                                },
-                                2,
-                                TimeUnit.MILLISECONDS);
+                        .schedule(() -> serve(ctx, frame, fault), 2, TimeUnit.MILLISECONDS)
+                        .addListener(servedOrCancelled -> frame.release());
                 return;
             }
             if (fault instanceof Fault.BreakAfter) {
