@@ -111,7 +111,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
                 host.counters().replayed());
         this.nodeOptions = NodeSettings.of(host.options(), options, host.transport(), services, stateMachine);
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
-        nodeOptions.waitsForRoom(storage::waitsForRoom);
+        nodeOptions.waitsForRoom(this::waitsForRoom);
         if (options.firstLeader() != null && log.lastIndex() == 0) {
             nodeOptions.firstLeader(Peers.toJraft(options.firstLeader()));
         }
@@ -352,6 +352,11 @@ final class RunningGroup implements HostedGroup, GroupContext {
             listener.onQuarantined(reason);
         });
         host.pool().execute(this::end);
+    }
+
+    /** Whether an append waits for room on the disk. */
+    boolean waitsForRoom() {
+        return storage.waitsForRoom();
     }
 
     private void end() {

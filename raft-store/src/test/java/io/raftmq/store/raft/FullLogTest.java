@@ -7,7 +7,6 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -29,12 +28,7 @@ class FullLogTest {
         node.maxLogBytes = 64 * MIB;
         node.open().start(GROUP, Set.of(node.self));
         Await.until("a leader", () -> node.group(GROUP).isLeader());
-        Ack ack = propose(node);
-        while (!isAppendWaiting()) {
-            if (ack.index.isDone()) {
-                ack = propose(node);
-            }
-        }
+        Ack ack = fill(node);
         node.close();
         assertThat(ack.index).isCompletedExceptionally();
         node.maxLogBytes = 1L << 30;
@@ -44,18 +38,17 @@ class FullLogTest {
         node.close();
     }
 
-    /** There is no other sign of it from outside: its proposal has no answer, as any other that is under way. */
-    private static boolean isAppendWaiting() {
-        return Thread.getAllStackTraces().values().stream()
-                .map(Arrays::asList)
-                .anyMatch(stack -> stack.stream().anyMatch(FullLogTest::isAppend)
-                        && stack.stream()
-                                .anyMatch(frame -> frame.getMethodName().equals("await")));
-    }
-
-    private static boolean isAppend(StackTraceElement frame) {
-        return frame.getClassName().equals(GroupLogStorage.class.getName())
-                && frame.getMethodName().equals("append");
+    /** Proposes one entry after the other, and answers the one that found no room. */
+    private static Ack fill(StoreNode node) {
+        RunningGroup group = (RunningGroup) node.group(GROUP);
+        while (true) {
+            Ack ack = propose(node);
+            Await.until("stored, or waiting for room", () -> ack.index.isDone() || group.waitsForRoom());
+            if (!ack.index.isDone()) {
+                return ack;
+            }
+            assertThat(ack.index).isCompleted();
+        }
     }
 
     private static Ack propose(StoreNode node) {
