@@ -140,6 +140,8 @@ final class TestBatches {
         }
         ByteBuf batch = builder.build(BatchHeader.CODEC_NONE);
         RecordBatchBuilder.stamp(batch, producer, 0, Math.max(0, sequence));
-        return CheckedBatch.check(ByteBuffer.wrap(ByteBufUtil.getBytes(batch)), 1 << 20);
+        byte[] bytes = ByteBufUtil.getBytes(batch);
+        batch.release();
+        return CheckedBatch.check(ByteBuffer.wrap(bytes), 1 << 20);
     }
 }
