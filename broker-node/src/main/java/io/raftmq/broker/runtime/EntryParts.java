@@ -5,10 +5,12 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCounted;
 import io.raftmq.broker.held.Body;
+import io.raftmq.broker.net.LentBuffer;
 import io.raftmq.broker.net.SliceRegion;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MalformedException;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.RaftGroup;
 import java.io.EOFException;
@@ -19,9 +21,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of batches. Those that memory still has are taken from there. Of the others in one log entry, one close behind
- * the other, large ones go from file to socket; of small ones, whose system calls would cost more than their copying, the
- * stretch that holds them is read at once.
+ * The bytes of batches. Those that memory still has are taken from there, and so are those whose entry the log lends. Of the
+ * others in one log entry, one close behind the other, large ones go from file to socket; of small ones, whose system calls
+ * would cost more than their copying, the stretch that holds them is read at once.
  */
 final class EntryParts {
     /** A batch of this size or more has a transfer of its own. */
@@ -67,12 +69,33 @@ final class EntryParts {
     static void add(List<QueueEntry> batches, RaftGroup group, List<ReferenceCounted> parts, boolean mayCopy)
             throws IOException {
         long bytes = batches.stream().mapToLong(QueueEntry::length).sum();
+        if (mayCopy && bytes >= TRANSFER_FROM && addBorrowed(batches, group, parts)) {
+            return;
+        }
         if (!mayCopy || bytes / batches.size() >= TRANSFER_FROM) {
             for (QueueEntry batch : batches) {
                 parts.add(region(batch, group.slice(batch.raftIndex())));
             }
         } else {
             copy(batches, group, parts);
+        }
+    }
+
+    /** False if the log does not lend their entry. */
+    private static boolean addBorrowed(List<QueueEntry> batches, RaftGroup group, List<ReferenceCounted> parts) {
+        QueueEntry first = batches.get(0);
+        LentPayload payload = group.borrow(first.raftIndex(), first.position()).orElse(null);
+        if (payload == null) {
+            return false;
+        }
+        ByteBuf entry = new LentBuffer(payload);
+        try {
+            for (QueueEntry batch : batches) {
+                parts.add(entry.slice(batch.position(), batch.length()).retain());
+            }
+            return true;
+        } finally {
+            entry.release();
         }
     }
 

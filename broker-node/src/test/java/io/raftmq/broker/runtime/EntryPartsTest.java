@@ -2,20 +2,27 @@ package io.raftmq.broker.runtime;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.util.ReferenceCounted;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.store.EntryGoneException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Batches out of entries that memory still has; what it has not is refused, and the group has no log to fall back to. */
+/** Batches out of entries that memory still has or the log lends; any other is refused, and the group has no log to fall back to. */
 class EntryPartsTest {
+    private static final int LARGE = EntryParts.TRANSFER_FROM;
+
     private final FakeGroup group = new FakeGroup();
 
     private static QueueEntry batch(long raftIndex, int position, int length) {
@@ -35,6 +42,43 @@ class EntryPartsTest {
         assertThat(EntryParts.recent(List.of(batch(7, 5, 5), batch(7, 11, 6), batch(8, 0, 5)), group))
                 .extracting(part -> ((ByteBuf) part).toString(US_ASCII))
                 .containsExactly("first", "second", "third");
+    }
+
+    private void lendable(long index, String bytes) {
+        group.lendable.put(index, ByteBuffer.allocateDirect(bytes.length()).put(0, bytes.getBytes(US_ASCII)));
+    }
+
+    @Test
+    void aLentEntryGoesBackWithTheLastOfItsBatches() throws IOException {
+        String first = "1".repeat(LARGE);
+        lendable(7, "head " + first + " second tail");
+        List<ReferenceCounted> parts = new ArrayList<>();
+        EntryParts.add(List.of(batch(7, 5, LARGE), batch(7, LARGE + 6, 6)), group, parts, true);
+
+        assertThat(parts)
+                .extracting(part -> ((ByteBuf) part).toString(US_ASCII))
+                .containsExactly(first, "second");
+        parts.get(1).release();
+        assertThat(group.lendable).containsKey(7L);
+        parts.get(0).release();
+        assertThat(group.lendable).isEmpty();
+    }
+
+    @Test
+    void aLentEntryGoesBackIfTheQueueNamesBytesBeyondIt() {
+        lendable(7, "1".repeat(LARGE));
+
+        assertThatThrownBy(() -> EntryParts.add(List.of(batch(7, 1, LARGE)), group, new ArrayList<>(), true))
+                .isInstanceOf(IndexOutOfBoundsException.class);
+        assertThat(group.lendable).isEmpty();
+    }
+
+    @Test
+    void nothingIsBorrowedForAConsumerThatDoesNotTakeItsAnswers() {
+        lendable(7, "1".repeat(LARGE));
+
+        assertThatThrownBy(() -> EntryParts.add(List.of(batch(7, 0, LARGE)), group, new ArrayList<>(), false))
+                .isInstanceOf(EntryGoneException.class);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.NotLeaderException;
@@ -36,6 +37,9 @@ final class FakeGroup implements RaftGroup {
 
     /** Payloads of entries that memory has, by their index. */
     final Map<Long, ByteBuffer> inMemory = new HashMap<>();
+
+    /** Payloads of entries that the log lends, by their index; one that is given back is gone from here. */
+    final Map<Long, ByteBuffer> lendable = new HashMap<>();
 
     Membership membership = new Membership(Set.of(SELF), Set.of());
     boolean membershipSettled = true;
@@ -128,6 +132,21 @@ final class FakeGroup implements RaftGroup {
     @Override
     public LogSlice slice(long index) {
         throw new EntryGoneException("planted");
+    }
+
+    @Override
+    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+        return Optional.ofNullable(lendable.get(index)).map(payload -> new LentPayload() {
+            @Override
+            public ByteBuffer bytes() {
+                return payload.duplicate();
+            }
+
+            @Override
+            public void close() {
+                lendable.remove(index);
+            }
+        });
     }
 
     @Override

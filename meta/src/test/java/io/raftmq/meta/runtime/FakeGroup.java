@@ -5,6 +5,7 @@ import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupState;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.NotLeaderException;
@@ -92,6 +93,11 @@ final class FakeGroup implements RaftGroup {
     @Override
     public LogSlice slice(long index) {
         throw new EntryGoneException("no slices of a log in memory");
+    }
+
+    @Override
+    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+        return Optional.empty();
     }
 
     @Override

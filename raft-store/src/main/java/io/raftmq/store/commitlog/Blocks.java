@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 
 /** The arithmetic of a disk's blocks. */
 final class Blocks {
+    /** A disk of larger ones is used through the page cache. */
+    static final int LARGEST = 64 << 10;
+
     private Blocks() {}
 
     /** The last multiple of {@code block} that is not above {@code offset}. */

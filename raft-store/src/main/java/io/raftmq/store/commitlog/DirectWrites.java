@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 final class DirectWrites implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectWrites.class);
     private static final String PROBE = "direct.probe";
-    private static final int MAX_BLOCK = 64 << 10;
 
     private final Path path;
     private final int block;
@@ -34,7 +33,7 @@ final class DirectWrites implements AutoCloseable {
         try (FileChannel taken = FileChannel.open(
                 probe, StandardOpenOption.CREATE, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
             long block = Files.getFileStore(directory).getBlockSize();
-            if (Long.bitCount(block) != 1 || block > MAX_BLOCK) {
+            if (Long.bitCount(block) != 1 || block > Blocks.LARGEST) {
                 return 1;
             }
             // Some file systems open such a file and refuse to write it.

@@ -11,6 +11,16 @@ interface DiskFile extends AutoCloseable {
     /** Fills {@code into}, or throws {@link java.io.EOFException}. */
     void read(ByteBuffer into, long position) throws IOException;
 
+    /**
+     * Reads whole blocks ({@link Blocks#areWhole}) from the disk itself.
+     *
+     * @return how many bytes; fewer than there is room for where the file ends
+     */
+    int readPastTheCache(ByteBuffer into, long position) throws IOException;
+
+    /** A hint: these bytes are read next, and not those behind them. */
+    default void willNeed(long position, int bytes) {}
+
     /** Writes all that remains in {@code from}. */
     void write(ByteBuffer from, long position) throws IOException;
 

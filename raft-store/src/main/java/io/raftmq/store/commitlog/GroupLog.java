@@ -1,7 +1,9 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One group's view of the CommitLog: a contiguous run of entries [firstIndex, lastIndex]. Writes come from one thread at
@@ -49,6 +51,9 @@ public interface GroupLog {
 
     /** As {@link #read}, without copying: where the payload lies. */
     LogSlice slice(long index);
+
+    /** As {@link io.raftmq.store.RaftGroup#borrow}. */
+    Optional<LentPayload> borrow(long index, int wantedFrom);
 
     /** Lets go of all entries below {@code firstKept}. Logical; space comes back by whole segments. */
     void truncatePrefix(long firstKept);

@@ -1,9 +1,11 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A group's {@link GroupLog}: checks what is asked for, and hands it to the writer. */
 final class GroupView implements GroupLog {
@@ -117,6 +119,11 @@ final class GroupView implements GroupLog {
     @Override
     public LogSlice slice(long entry) {
         return reader.slice(index, entry);
+    }
+
+    @Override
+    public Optional<LentPayload> borrow(long entry, int wantedFrom) {
+        return Optional.ofNullable(reader.borrow(index, entry, wantedFrom));
     }
 
     @Override

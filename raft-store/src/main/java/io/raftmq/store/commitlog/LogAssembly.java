@@ -50,7 +50,7 @@ record LogAssembly(
                 stream,
                 counters);
         writer.proveRecovered();
-        RecordReader reader = new RecordReader(sealer, background);
+        RecordReader reader = new RecordReader(sealer, background, disk.block());
         Relocation relocation =
                 new Relocation(files, reader, out, options.segmentBytes(), sealer, background, counters, cold);
         Reclaimer reclaimer = new Reclaimer(files, groups, writer, relocation);

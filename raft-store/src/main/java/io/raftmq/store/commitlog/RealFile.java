@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,6 +82,19 @@ final class RealFile implements DiskFile {
         }
     }
 
+    /** By a channel of its own, which costs little beside the disk: none stays open for a segment that was read once. */
+    @Override
+    public int readPastTheCache(ByteBuffer into, long position) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {
+            return Math.max(0, channel.read(into, position));
+        }
+    }
+
+    @Override
+    public void willNeed(long position, int bytes) {
+        FileCalls.willNeed(path, position, bytes);
+    }
+
     @Override
     public void write(ByteBuffer from, long position) throws IOException {
         long at = position;
@@ -92,7 +106,7 @@ final class RealFile implements DiskFile {
 
     @Override
     public boolean reserve(long from, long to) throws IOException {
-        return ReservedSpace.extend(path, from, to);
+        return FileCalls.extend(path, from, to);
     }
 
     @Override

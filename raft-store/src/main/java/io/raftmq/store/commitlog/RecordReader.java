@@ -5,11 +5,14 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
+import io.raftmq.store.commitlog.ReadMemory.Loan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +21,20 @@ final class RecordReader {
     /** Up to here header and payload are read at once, on the place's word for the length. */
     private static final int READ_AT_ONCE = 64 << 10;
 
+    /**
+     * What was checked are pages in the kernel's cache. Later they may come from the disk again, and damage that only the consumer
+     * finds would never have the replica made anew.
+     */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Sealer sealer;
     private final Executor background;
-    private final CheckedPlaces checked = new CheckedPlaces(System::nanoTime);
+    private final DirectReads direct;
+    private final RecentPlaces checked = new RecentPlaces(CHECK_NANOS, System::nanoTime);
 
-    RecordReader(Sealer sealer, Executor background) {
+    /** @param block {@link Disk#block} */
+    RecordReader(Sealer sealer, Executor background, int block) {
+        this.direct = new DirectReads(block, System::nanoTime);
         this.sealer = sealer;
         this.background = background;
     }
@@ -33,6 +45,37 @@ final class RecordReader {
 
     LogSlice slice(GroupIndex index, long entry) {
         return find(index, entry, this::checkedSlice);
+    }
+
+    /** Null also for whatever goes wrong: the reader turns to {@link #slice}, which mends or tells of it. */
+    @Nullable
+    LentPayload borrow(GroupIndex index, long entry, int wantedFrom) {
+        EntryPlace place = hold(index, entry);
+        try {
+            return load(index.group(), place, spot -> lent(spot, wantedFrom));
+        } catch (IOException notThisWay) {
+            return null;
+        } finally {
+            place.segment().release();
+        }
+    }
+
+    private @Nullable LentPayload lent(Spot spot, int wantedFrom) throws IOException {
+        Loan loan = checked.contains(spot.position())
+                ? null
+                : direct.read(spot.segment(), spot.offset, RecordHeader.BYTES + spot.length, wantedFrom);
+        if (loan == null) {
+            return null;
+        }
+        RecordHeader header = spot.headerIn(loan.bytes());
+        loan.narrow(RecordHeader.BYTES, spot.length);
+        if (header != null
+                && KindCode.kind(header.kind()) != null
+                && header.payloadCrc() == Checksums.of(loan.bytes())) {
+            return loan;
+        }
+        loan.close();
+        return null;
     }
 
     private static @Nullable LogRecord record(Spot spot) throws IOException {
@@ -51,7 +94,7 @@ final class RecordReader {
     }
 
     private @Nullable LogSlice checkedSlice(Spot spot) throws IOException {
-        long position = spot.segment().start() + spot.offset;
+        long position = spot.position();
         boolean known = checked.contains(position);
         // A sidecar's places have no checksum: a wrong one may be that of another record, which was checked.
         boolean intact = known ? !spot.entry.isInSidecar() || spot.header() != null : isIntact(spot);
@@ -68,6 +111,8 @@ final class RecordReader {
         if (spot.length <= READ_AT_ONCE) {
             return record(spot) != null;
         }
+        // What lies behind it is mostly other groups', and the kernel would read ahead into that.
+        spot.segment().file().willNeed(spot.offset, RecordHeader.BYTES + spot.length);
         RecordHeader header = spot.header();
         return header != null && KindCode.kind(header.kind()) != null && spot.payloadCrc() == header.payloadCrc();
     }
@@ -154,6 +199,11 @@ final class RecordReader {
 
         Segment segment() {
             return entry.segment();
+        }
+
+        /** In the whole log. */
+        long position() {
+            return segment().start() + offset;
         }
 
         ByteBuffer read(int from, int bytes) throws IOException {

@@ -2,6 +2,7 @@ package io.raftmq.store.raft;
 
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupState;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.NotLeaderException;
@@ -74,6 +75,11 @@ final class QuarantinedGroup implements HostedGroup {
     @Override
     public LogSlice slice(long index) {
         return log.slice(index);
+    }
+
+    @Override
+    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+        return Optional.empty();
     }
 
     @Override

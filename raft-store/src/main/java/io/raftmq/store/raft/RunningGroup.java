@@ -11,6 +11,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.GroupState;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
@@ -204,6 +205,11 @@ final class RunningGroup implements HostedGroup, GroupContext {
             }
             throw e;
         }
+    }
+
+    @Override
+    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+        return index < firstIndex() ? Optional.empty() : log.borrow(index, wantedFrom);
     }
 
     @Override

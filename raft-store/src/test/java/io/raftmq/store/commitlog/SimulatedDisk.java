@@ -287,6 +287,11 @@ final class SimulatedDisk implements Disk {
         }
 
         @Override
+        public int readPastTheCache(ByteBuffer into, long position) {
+            throw new UnsupportedOperationException("only consumers read so");
+        }
+
+        @Override
         public void write(ByteBuffer from, long position) throws IOException {
             operation();
             long grown = position + from.remaining() - file.size();

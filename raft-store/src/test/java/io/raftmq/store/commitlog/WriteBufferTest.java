@@ -98,6 +98,11 @@ class WriteBufferTest {
         }
 
         @Override
+        public int readPastTheCache(ByteBuffer into, long position) throws IOException {
+            return file.readPastTheCache(into, position);
+        }
+
+        @Override
         public void write(ByteBuffer from, long position) throws IOException {
             off += position % block + from.remaining() % block;
             pieces++;

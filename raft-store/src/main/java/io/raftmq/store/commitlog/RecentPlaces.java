@@ -1,20 +1,13 @@
 package io.raftmq.store.commitlog;
 
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers, without promise, which records were verified lately. Positions are never used twice, so it cannot mistake one for
+ * Remembers, without promise, positions of the log for a while. Positions are never used twice, so it cannot mistake one for
  * another. Thread-safe.
  */
-final class CheckedPlaces {
-
-    /**
-     * What was checked are pages in the kernel's cache. Later they may come from the disk again, and damage that only the consumer
-     * finds would never have the replica made anew.
-     */
-    static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
+final class RecentPlaces {
 
     private static final int SLOT_BITS = 14;
     private static final long MIX = 0x9E3779B97F4A7C15L;
@@ -27,10 +20,12 @@ final class CheckedPlaces {
         }
     }
 
+    private final long lifeNanos;
     private final LongSupplier monotonicNanos;
     private volatile Table table;
 
-    CheckedPlaces(LongSupplier monotonicNanos) {
+    RecentPlaces(long lifeNanos, LongSupplier monotonicNanos) {
+        this.lifeNanos = lifeNanos;
         this.monotonicNanos = monotonicNanos;
         this.table = new Table(monotonicNanos.getAsLong());
     }
@@ -45,7 +40,7 @@ final class CheckedPlaces {
 
     private AtomicLongArray slots() {
         long now = monotonicNanos.getAsLong();
-        if (now - table.begunNanos >= LIFE_NANOS) {
+        if (now - table.begunNanos >= lifeNanos) {
             table = new Table(now);
         }
         return table.slots;

@@ -8,23 +8,25 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Space of a file that the file system keeps for it without writing it: fallocate(2), which the JDK does not offer. */
-final class ReservedSpace {
-    private static final Logger LOG = LoggerFactory.getLogger(ReservedSpace.class);
+/** What Linux does for a file and the JDK does not offer: fallocate(2) and posix_fadvise(2). */
+final class FileCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(FileCalls.class);
+    private static final int READ_ONLY = 0;
     private static final int WRITE_ONLY = 1;
+    private static final int WILL_NEED = 3;
     private static final int INTERRUPTED = 4;
     private static final int NO_SPACE = 28;
     private static final int QUOTA_EXCEEDED = 122;
     private static final boolean AVAILABLE = load();
 
-    private ReservedSpace() {}
+    private FileCalls() {}
 
     private static boolean load() {
         try {
             if (Native.LONG_SIZE != Long.BYTES) {
                 return false;
             }
-            Native.register(ReservedSpace.class, NativeLibrary.getProcess());
+            Native.register(FileCalls.class, NativeLibrary.getProcess());
             return true;
         } catch (LinkageError | RuntimeException otherSystem) {
             LOG.info("log: space cannot be reserved here ({}): zeroes are written instead", otherSystem.toString());
@@ -34,9 +36,20 @@ final class ReservedSpace {
 
     private static native int open(String path, int flags) throws LastErrorException;
 
-    private static native int close(int file) throws LastErrorException;
+    private static native int close(int file);
 
     private static native int fallocate(int file, int mode, long offset, long length) throws LastErrorException;
+
+    private static native int posix_fadvise(int file, long offset, long length, int advice);
+
+    /** Has the kernel begin to read just these bytes, where it can be asked. A read that misses them would read on beyond their end. */
+    static void willNeed(Path path, long offset, int length) {
+        int file = opened(path, READ_ONLY);
+        if (file >= 0) {
+            posix_fadvise(file, offset, length, WILL_NEED);
+            close(file);
+        }
+    }
 
     /**
      * Makes the file reach to {@code to}; what is new reads as zeroes, and writing there needs no more room.
@@ -45,19 +58,23 @@ final class ReservedSpace {
      * @throws IOException if there is no room
      */
     static boolean extend(Path path, long from, long to) throws IOException {
-        if (!AVAILABLE) {
-            return false;
-        }
-        int file;
-        try {
-            file = open(path.toString(), WRITE_ONLY);
-        } catch (LastErrorException tooManyFiles) {
+        int file = opened(path, WRITE_ONLY);
+        if (file < 0) {
             return false;
         }
         try {
             return reserve(file, from, to - from);
         } finally {
             close(file);
+        }
+    }
+
+    /** Negative if there is no file descriptor to be had. */
+    private static int opened(Path path, int flags) {
+        try {
+            return AVAILABLE ? open(path.toString(), flags) : -1;
+        } catch (LastErrorException tooManyFiles) {
+            return -1;
         }
     }
 

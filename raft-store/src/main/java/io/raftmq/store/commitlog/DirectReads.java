@@ -1,0 +1,66 @@
+package io.raftmq.store.commitlog;
+
+import io.raftmq.store.commitlog.ReadMemory.Loan;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads large records past the page cache for the first who wants them: most of a backlog is read once, and bringing it into the
+ * cache would cost more than all else. What is wanted again is left to the cache, as 2Q does (Johnson and Shasha, VLDB 1994).
+ * Thread-safe.
+ */
+final class DirectReads {
+    /** Smaller records are had faster where the kernel reads ahead. */
+    static final int LEAST_BYTES = 64 << 10;
+
+    static final int MEMORY_BYTES = 32 << 20;
+
+    /** Who wants a payload from further in than this has had its beginning, and goes on. */
+    private static final int BEGINNING = 4 << 10;
+
+    private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final int block;
+    private final ReadMemory memory = new ReadMemory(MEMORY_BYTES);
+    private final RecentPlaces wanted;
+
+    /** @param block {@link Disk#block} */
+    DirectReads(int block, LongSupplier monotonicNanos) {
+        this.block = block;
+        this.wanted = new RecentPlaces(REMEMBERED_NANOS, monotonicNanos);
+    }
+
+    /**
+     * The record, unchecked; null if it is better read through the cache. An answer may end within a record, so that each is read
+     * here twice at most: for who begins it, and for who goes on.
+     *
+     * @param offset where the record begins in its segment
+     * @param bytes of the whole record
+     * @param wantedFrom where in its payload begins what the reader wants
+     */
+    @Nullable
+    Loan read(Segment segment, long offset, int bytes, int wantedFrom) throws IOException {
+        long place = segment.start() + offset + (wantedFrom < BEGINNING ? 0 : 1);
+        if (block == 1 || bytes < LEAST_BYTES || wanted.contains(place)) {
+            return null;
+        }
+        wanted.add(place);
+        long from = Blocks.down(offset, block);
+        Loan loan = memory.lend((int) (Blocks.up(offset + bytes, block) - from));
+        if (loan == null) {
+            return null;
+        }
+        boolean whole = false;
+        try {
+            whole = from + segment.file().readPastTheCache(loan.bytes(), from) >= offset + bytes;
+            loan.narrow((int) (offset - from), bytes);
+            return whole ? loan : null;
+        } finally {
+            if (!whole) {
+                loan.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftmq.store.commitlog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.LentPayload;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Large entries of a real disk, which go past the page cache to who wants them first. */
+final class FirstReadersTest {
+    private static final GroupId GROUP = new GroupId(1, 0);
+    private static final GroupId NEIGHBOUR = new GroupId(1, 1);
+    private static final int SIZE = 300_001;
+    /** Where the first entry's payload has begun for sure. */
+    private static final int WITHIN_THE_FIRST = 100_000;
+
+    @TempDir
+    Path directory;
+
+    private CommitLogOptions options;
+    private CommitLog log;
+
+    @BeforeEach
+    void open() {
+        options = CommitLogOptions.of(directory).withSegments(8 << 20, 1 << 20).withLimits(Long.MAX_VALUE, 0, 2);
+        log = CommitLog.open(options, new RecordingFaults());
+    }
+
+    @BeforeEach
+    void theFileSystemCan(@TempDir Path beside) throws IOException {
+        assumeThat(DirectWrites.block(beside)).isGreaterThan(1);
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
+    }
+
+    @Test
+    void eachIsLentAsItWasAppendedFromSealedSegmentsAndTheOpenOne() {
+        append(1, 40);
+        log.close();
+        log = CommitLog.open(options, new RecordingFaults());
+        append(41, 42);
+
+        for (int index = 1; index <= 42; index++) {
+            try (LentPayload payload = borrow(index, 0).orElseThrow()) {
+                assertThat(payload.bytes()).isEqualTo(ByteBuffer.wrap(Entries.payload(index, 1, SIZE)));
+            }
+        }
+    }
+
+    @Test
+    void whoGoesOnWithAnEntryIsNoSecondReader() {
+        append(1, 1);
+
+        assertThat(borrow(1, 20)).as("its beginning").isPresent();
+        assertThat(borrow(1, 100_000)).as("its rest").isPresent();
+        assertThat(borrow(1, 20)).as("its beginning again").isEmpty();
+        assertThat(borrow(1, 200_000)).as("a third part").isEmpty();
+    }
+
+    @Test
+    void whatIsSmallOrInThePageCacheIsLeftToIt() {
+        append(1, 1);
+        log.group(GROUP).append(Entries.run(2, 2, 1, DirectReads.LEAST_BYTES / 2), true);
+        log.group(GROUP).slice(1).close();
+
+        assertThat(borrow(1, 0)).isEmpty();
+        assertThat(borrow(2, 0)).isEmpty();
+    }
+
+    @Test
+    void readersWhoKeepAllTheMemoryLeaveOthersThePageCache() {
+        int last = DirectReads.MEMORY_BYTES / SIZE + 2;
+        append(1, last);
+        List<LentPayload> kept = new ArrayList<>();
+        for (int index = 1; index < last; index++) {
+            borrow(index, 0).ifPresent(kept::add);
+        }
+        assertThat(kept).hasSizeBetween(last / 2, DirectReads.MEMORY_BYTES / SIZE);
+
+        kept.get(0).close();
+        assertThat(borrow(last, 0)).isPresent();
+    }
+
+    @Test
+    void aDamagedEntryIsNotLent() throws IOException {
+        append(1, 1);
+        try (RandomAccessFile segment = open(Segment.name(0))) {
+            segment.seek(WITHIN_THE_FIRST);
+            int was = segment.read();
+            segment.seek(WITHIN_THE_FIRST);
+            segment.write(was ^ 1);
+        }
+
+        assertThat(borrow(1, 0)).isEmpty();
+        assertThatThrownBy(() -> log.group(GROUP).slice(1)).isInstanceOf(DamagedEntryException.class);
+    }
+
+    /** The memory still has the whole of it, from the read before. */
+    @Test
+    void anEntryThatWasCutOffIsNotLent() throws IOException {
+        append(1, 40);
+        borrow(1, 0).orElseThrow().close();
+        try (RandomAccessFile segment = open(Segment.name(0))) {
+            segment.setLength(WITHIN_THE_FIRST / 8192 * 8192);
+        }
+
+        assertThat(borrow(1, WITHIN_THE_FIRST)).isEmpty();
+    }
+
+    @Test
+    void anotherEntryIsNotLentForTheWordOfASidecar() throws IOException {
+        int inASegment = (8 << 20) / SIZE;
+        append(1, 40);
+        log.close();
+        log = CommitLog.open(options, new RecordingFaults());
+        try (RandomAccessFile sidecar = open(Sidecar.name(0))) {
+            sidecar.seek(sidecar.length() - 2 * Long.BYTES);
+            sidecar.writeLong(sidecar.readLong());
+        }
+
+        assertThat(borrow(inASegment, 0)).isEmpty();
+        assertThat(borrow(inASegment - 1, WITHIN_THE_FIRST)).isPresent();
+    }
+
+    @Test
+    void whoReadsThroughThePageCacheDoesNotBringTheNeighboursAlong() throws IOException {
+        for (int index = 1; index <= 20; index++) {
+            append(index, index);
+            log.group(NEIGHBOUR).append(Entries.run(index, index, 1, 3 * SIZE), true);
+        }
+        log.group(GROUP).slice(1).close(); // loads what it takes
+        long before = readByThisThread();
+        for (int index = 2; index <= 20; index++) {
+            log.group(GROUP).slice(index).close();
+        }
+
+        assertThat(readByThisThread() - before).isLessThan(30L * SIZE);
+    }
+
+    private static long readByThisThread() throws IOException {
+        Path counts = Path.of("/proc/thread-self/io");
+        assumeThat(counts).isReadable();
+        return Files.readAllLines(counts).stream()
+                .filter(line -> line.startsWith("read_bytes: "))
+                .mapToLong(line -> Long.parseLong(line.substring("read_bytes: ".length())))
+                .sum();
+    }
+
+    private void append(int first, int last) {
+        for (int index = first; index <= last; index++) {
+            log.group(GROUP).append(Entries.run(index, index, 1, SIZE), index == last);
+        }
+    }
+
+    private Optional<LentPayload> borrow(long index, int wantedFrom) {
+        return log.group(GROUP).borrow(index, wantedFrom);
+    }
+
+    private RandomAccessFile open(String name) throws IOException {
+        return new RandomAccessFile(directory.resolve(name).toFile(), "rw");
+    }
+}
