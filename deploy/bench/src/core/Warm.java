@@ -15,6 +15,10 @@ final class Warm {
     private static final int MOST_BYTES_A_STEP = 32 << 20;
     private static final int[] ON_THEIR_WAY = {1, 16, 256, 4096};
 
+    interface Work {
+        void run() throws Exception;
+    }
+
     /** The brokers, for as long as those of each broker need, within bounds. A new topic now and then, for that has them compile anew. */
     static void run(Driver d) throws Exception {
         int least = Bench.i("secs", 40), most = Bench.i("mostSecs", 180);
@@ -24,7 +28,7 @@ final class Warm {
             String topic = Bench.topic();
             d.createTopic(topic, Bench.i("parts", 8));
             try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
-                for (int turn = 0; turn < 3; turn++) rest = turn(sender, Bench.i("size", 1024), Bench.pids.values(), new AtomicLong());
+                for (int turn = 0; turn < 3; turn++) rest = restDuring(Bench.pids.values(), () -> turn(sender, Bench.i("size", 1024), new AtomicLong()));
             }
             d.deleteTopic(topic);
         }
@@ -34,22 +38,31 @@ final class Warm {
 
     /** This client, and the brokers for what it has them do, in turns that begin within upSecs=. Answers how many messages that took. */
     static long up(Driver.Sender sender, int size) throws Exception {
-        List<Long> all = Bench.allJvms();
         AtomicLong sent = new AtomicLong();
-        for (long end = System.nanoTime() + Bench.i("upSecs", 15) * 1_000_000_000L; System.nanoTime() < end && !turn(sender, size, all, sent); ) { }
+        until(() -> turn(sender, size, sent));
         return sent.get();
     }
 
-    /** Sends with one, some and many messages on their way, each for a second at most; answers whether the compilers rested meanwhile. */
-    private static boolean turn(Driver.Sender sender, int size, Collection<Long> jvms, AtomicLong sent) throws Exception {
+    /** Does the work until the compilers of this client and the brokers rest, in turns that begin within upSecs=. */
+    static void until(Work work) throws Exception {
+        List<Long> all = Bench.allJvms();
+        for (long end = System.nanoTime() + Bench.i("upSecs", 15) * 1_000_000_000L; System.nanoTime() < end && !restDuring(all, work); ) { }
+    }
+
+    private static boolean restDuring(Collection<Long> jvms, Work work) throws Exception {
         long begin = System.nanoTime();
         double before = Proc.compilers(jvms);
+        work.run();
+        return Proc.compilers(jvms) - before < REST * (System.nanoTime() - begin) / 1e9;
+    }
+
+    /** Sends with one, some and many messages on their way, each for a second at most. */
+    private static void turn(Driver.Sender sender, int size, AtomicLong sent) throws Exception {
         for (int wished : ON_THEIR_WAY) {
             int inflight = Math.max(wished, Bench.i("batch", 1)); // a batch that is made by hand leaves only when it is full
             Bench.Length second = Bench.forSeconds(1), few = Bench.messages(MOST_BYTES_A_STEP / size);
             sent.addAndGet(Bench.blast(sender, (stamp, seq) -> Bench.payload(size, stamp, SEQUENCE),
                     (number, nanos) -> second.takes(number, nanos) && few.takes(number, nanos), 1, inflight, null, new AtomicLong()));
         }
-        return Proc.compilers(jvms) - before < REST * (System.nanoTime() - begin) / 1e9;
     }
 }

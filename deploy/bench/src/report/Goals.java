@@ -99,10 +99,10 @@ final class Goals {
 
     private void reading() {
         Workload catchUp = new Workload("catch-up of 1 KiB, 8 partitions");
-        atLeast(1, "catch-up, median of five readers: rate against Kafka's", catchUp.overMostOf(KAFKA, RATE));
-        atMost(1, "catch-up, median of five readers: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, CPU));
         atLeast(1, "catch-up, the first reader: rate against Kafka's", catchUp.overMostOf(KAFKA, "firstPerS"));
         atMost(1, "catch-up, the first reader: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, "firstCpuSPerM"));
+        atLeast(1, "catch-up, five readers together: rate against Kafka's", catchUp.overMostOf(KAFKA, "allPerS"));
+        atMost(1, "catch-up, five readers together: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, "allCpuSPerM"));
         atMost(1.2, "catch-up: producers' p99 against without", new Workload("half the most, and readers beside").ours("besideRatio"));
         atLeast(100_000, "shared push consumption, messages a second", new Workload("shared push consumption, 1 KiB, 8 partitions").ours(RATE));
     }
