@@ -11,7 +11,8 @@ import java.nio.channels.ClosedChannelException;
 /**
  * Takes the log's slices through memory, piece by piece, since TLS must have the bytes in hand. The next pieces are read when those before
  * them have left for the socket, so a slow client costs {@link #MOST_ON_THE_WAY} however much it asked for. What is written behind a slice waits
- * for it, and counts in the channel's writability.
+ * for it, and counts in the channel's writability. What lies in a {@link LentBuffer} goes the same way: encrypted at once, it would move from
+ * memory that is bounded to memory that is not.
  */
 final class SliceReader extends ChannelOutboundHandlerAdapter {
     static final int MOST_ON_THE_WAY = 256 << 10;
@@ -36,11 +37,16 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        if (waiting.isEmpty() && !(message instanceof SliceRegion)) {
+        if (waiting.isEmpty() && !goesInPieces(message)) {
             ctx.write(message, promise);
         } else {
             waiting.add(message, promise);
         }
+    }
+
+    private static boolean goesInPieces(Object message) {
+        return message instanceof SliceRegion
+                || (message instanceof ByteBuf part && part.unwrap() instanceof LentBuffer);
     }
 
     @Override
@@ -52,10 +58,10 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
     private void sendOn(ChannelHandlerContext ctx) {
         try {
             while (waiting.current() != null) {
-                if (!(waiting.current() instanceof SliceRegion region)) {
+                if (!goesInPieces(waiting.current())) {
                     waiting.removeAndWrite();
                 } else if (onTheWay < MOST_ON_THE_WAY) {
-                    sendPiece(ctx, region);
+                    sendPiece(ctx, waiting.current());
                 } else {
                     return;
                 }
@@ -67,11 +73,17 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    private void sendPiece(ChannelHandlerContext ctx, SliceRegion region) throws IOException {
-        int length = (int) Math.min(PIECE, region.count() - sentOfFirst);
+    private void sendPiece(ChannelHandlerContext ctx, Object first) throws IOException {
+        long left =
+                first instanceof SliceRegion region ? region.count() - sentOfFirst : ((ByteBuf) first).readableBytes();
+        int length = (int) Math.min(PIECE, left);
         ByteBuf piece = ctx.alloc().heapBuffer(length);
         try {
-            region.read(sentOfFirst, piece, length);
+            if (first instanceof SliceRegion region) {
+                region.read(sentOfFirst, piece, length);
+            } else {
+                piece.writeBytes((ByteBuf) first, length);
+            }
         } catch (IOException | RuntimeException | Error e) {
             piece.release();
             throw e;
@@ -79,7 +91,7 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
         sentOfFirst += length;
         onTheWay += length;
         ChannelPromise written = ctx.newPromise();
-        if (sentOfFirst == region.count()) {
+        if (length == left) {
             sentOfFirst = 0;
             tell(written, waiting.remove());
         }

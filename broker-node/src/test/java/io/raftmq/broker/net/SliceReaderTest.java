@@ -8,8 +8,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SliceReaderTest {
     private static final int SEGMENT = 3 << 20;
@@ -45,12 +49,13 @@ class SliceReaderTest {
         file.close();
     }
 
-    @Test
-    void allOfItLeavesInItsOrderAndOnlyALittleIsInMemory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void allOfItLeavesInItsOrderAndOnlyALittleIsInMemory(boolean lent) throws Exception {
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
         for (int length : new int[] {2 << 20, 1, 0, 300_000}) {
             channel.write(Unpooled.wrappedBuffer(new byte[] {1, 2, 3}), channel.voidPromise());
-            channel.write(region(length), channel.voidPromise());
+            channel.write(lent ? lent(length) : region(length), channel.voidPromise());
             expected.write(new byte[] {1, 2, 3});
             expected.write(segment, START + 5, length);
         }
@@ -72,12 +77,29 @@ class SliceReaderTest {
     void aConnectionThatEndsLetsGoOfItsSlices() {
         ChannelPromise answer = channel.newPromise();
         channel.write(region(2 << 20), channel.voidPromise());
-        channel.writeAndFlush(region(2 << 20), answer);
+        channel.writeAndFlush(lent(2 << 20), answer);
         assertThat(openSlices).isEqualTo(2);
         channel.close();
         channel.runPendingTasks();
         assertThat(openSlices).isZero();
         assertThat(answer.cause()).isNotNull();
+    }
+
+    private ByteBuf lent(int length) {
+        openSlices++;
+        ByteBuffer entry = ByteBuffer.allocateDirect(SEGMENT - START).put(0, segment, START, SEGMENT - START);
+        return new LentBuffer(new LentPayload() {
+                    @Override
+                    public ByteBuffer bytes() {
+                        return entry.duplicate();
+                    }
+
+                    @Override
+                    public void close() {
+                        openSlices--;
+                    }
+                })
+                .slice(5, length);
     }
 
     private SliceRegion region(int length) {
