@@ -23,7 +23,7 @@ final class DirectReads {
     private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final int block;
-    private final ReadMemory memory = new ReadMemory(MEMORY_BYTES);
+    private final ReadMemory memory = new ReadMemory(MEMORY_BYTES, HugePages::allocate);
     private final RecentPlaces wanted;
 
     /** @param block {@link Disk#block} */

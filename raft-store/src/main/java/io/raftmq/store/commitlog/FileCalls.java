@@ -14,6 +14,9 @@ final class FileCalls {
     private static final int READ_ONLY = 0;
     private static final int WRITE_ONLY = 1;
     private static final int WILL_NEED = 3;
+    /** Linux heeds no more at a time than the device reads ahead or takes at once, often 128 KiB. */
+    private static final int ADVISED_AT_ONCE = 120 << 10;
+
     private static final int INTERRUPTED = 4;
     private static final int NO_SPACE = 28;
     private static final int QUOTA_EXCEEDED = 122;
@@ -46,7 +49,9 @@ final class FileCalls {
     static void willNeed(Path path, long offset, int length) {
         int file = opened(path, READ_ONLY);
         if (file >= 0) {
-            posix_fadvise(file, offset, length, WILL_NEED);
+            for (int done = 0; done < length; done += ADVISED_AT_ONCE) {
+                posix_fadvise(file, offset + done, Math.min(ADVISED_AT_ONCE, length - done), WILL_NEED);
+            }
             close(file);
         }
     }

@@ -4,21 +4,29 @@ import io.raftmq.store.LentPayload;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A fixed amount of memory that the disk can read into, lent out in pieces. It is taken from the system when it is first asked
- * for, and the lowest piece that fits is given, so that little of it is ever touched. Thread-safe.
+ * for, and the lowest piece that fits is given, so that the same few pages serve again and again. Thread-safe.
  */
 final class ReadMemory {
     /** Pieces begin at multiples of it, as blocks of any disk may. */
     static final int UNIT = Blocks.LARGEST;
 
-    private final int units;
+    private static final Logger LOG = LoggerFactory.getLogger(ReadMemory.class);
+
+    private final IntFunction<ByteBuffer> system;
     private final BitSet lent = new BitSet();
+    private int units;
     private @Nullable ByteBuffer memory;
 
-    ReadMemory(int bytes) {
+    /** @param system gives so many bytes, at a multiple of {@link #UNIT} */
+    ReadMemory(int bytes, IntFunction<ByteBuffer> system) {
+        this.system = system;
         this.units = bytes / UNIT;
     }
 
@@ -29,11 +37,27 @@ final class ReadMemory {
         if (first > units - count) {
             return null;
         }
-        if (memory == null) {
-            memory = HugePages.allocate(units * UNIT);
+        ByteBuffer all = memory();
+        if (all == null) {
+            return null;
         }
         lent.set(first, first + count);
-        return new Loan(memory.slice(first * UNIT, bytes), first, count);
+        return new Loan(all.slice(first * UNIT, bytes), first, count);
+    }
+
+    /** Asked for once: the JDK collects and sleeps before it refuses. */
+    private @Nullable ByteBuffer memory() {
+        if (memory == null) {
+            try {
+                memory = system.apply(units * UNIT);
+            } catch (OutOfMemoryError refused) {
+                LOG.warn(
+                        "log: all is read through the page cache until the node starts again: {}",
+                        refused.getMessage());
+                units = 0;
+            }
+        }
+        return memory;
     }
 
     private int firstFit(int count) {

@@ -35,13 +35,9 @@ final class FirstReadersTest {
     private CommitLog log;
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path beside) throws IOException {
         options = CommitLogOptions.of(directory).withSegments(8 << 20, 1 << 20).withLimits(Long.MAX_VALUE, 0, 2);
         log = CommitLog.open(options, new RecordingFaults());
-    }
-
-    @BeforeEach
-    void theFileSystemCan(@TempDir Path beside) throws IOException {
         assumeThat(DirectWrites.block(beside)).isGreaterThan(1);
     }
 
@@ -151,7 +147,9 @@ final class FirstReadersTest {
             log.group(GROUP).slice(index).close();
         }
 
-        assertThat(readByThisThread() - before).isLessThan(30L * SIZE);
+        long read = readByThisThread() - before;
+        assumeThat(read).as("the file system counts what it reads").isPositive();
+        assertThat(read).isLessThan(30L * SIZE);
     }
 
     private static long readByThisThread() throws IOException {

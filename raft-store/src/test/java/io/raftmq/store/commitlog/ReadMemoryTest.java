@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class ReadMemoryTest {
-    private final ReadMemory memory = new ReadMemory(8 * UNIT);
+    private final ReadMemory memory = new ReadMemory(8 * UNIT, HugePages::allocate);
 
     @Test
     void noMoreIsLentThanThereIsInOnePiece() {
@@ -35,6 +35,19 @@ final class ReadMemoryTest {
         first.close();
 
         assertThat(memory.lend(1)).isNull();
+    }
+
+    @Test
+    void aSystemThatHasNoMemoryIsNotAskedAgain() {
+        List<Integer> asked = new ArrayList<>();
+        ReadMemory none = new ReadMemory(8 * UNIT, bytes -> {
+            asked.add(bytes);
+            throw new OutOfMemoryError("planted");
+        });
+
+        assertThat(none.lend(1)).isNull();
+        assertThat(none.lend(1)).isNull();
+        assertThat(asked).hasSize(1);
     }
 
     @Test
