@@ -152,7 +152,8 @@ public enum Setting {
             "log.direct",
             ValueKind.BOOLEAN,
             "true",
-            "Whether the CommitLog is written past the page cache (O_DIRECT), where the file system can."),
+            "Whether the CommitLog is written past the page cache (O_DIRECT), and a backlog read past it"
+                    + " the first time, where the file system can."),
     DISK_TRIM_PERCENT(
             "disk.trim.percent",
             ValueKind.INTEGER,
