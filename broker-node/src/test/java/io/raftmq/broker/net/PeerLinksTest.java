@@ -27,7 +27,8 @@ class PeerLinksTest {
                 PeerLinks links = new PeerLinks(1, PortTls.off(), loops)) {
             CompletableFuture<PingResponse> lost = ping(links, node);
             try (Socket silent = node.accept()) {
-                assertThatThrownBy(lost::join).hasMessageContaining("did not answer PING");
+                // Its time may be over before this side has heard that it is connected.
+                assertThatThrownBy(lost::join).hasMessageFindingMatch("did not answer PING|was not reached");
                 CompletableFuture<Socket> replaced = CompletableFuture.supplyAsync(() -> accept(node));
                 while (!replaced.isDone()) {
                     assertThatThrownBy(ping(links, node)::join).isNotNull();

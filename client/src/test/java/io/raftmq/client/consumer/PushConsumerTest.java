@@ -219,7 +219,9 @@ class PushConsumerTest {
         cluster.broker(1).next(ApiKey.ACK, 1, new Fault.BreakBefore());
         PushConsumer consumer = client.pushConsumer(options().build(), message -> ConsumeResult.SUCCESS);
         consumer.start();
-        Await.until("all acked", () -> consumer.stats().acked() == 10);
+        // One that came behind the lost one has been carried out, and is late when it comes again.
+        Await.until(
+                "all acked", () -> consumer.stats().acked() + consumer.stats().lateAcks() == 10);
     }
 
     @Test

@@ -106,9 +106,9 @@ class StreamPushTest {
         consumer.start();
         Await.until("all committed", () -> consumer.stats().acked() == 1_000);
         assertThat(calls).hasValue(1_000);
-        assertThat(told)
-                .containsEntry(new TopicPartition("t", 0), 500L)
-                .containsEntry(new TopicPartition("t", 1), 500L);
+        Await.until(
+                "all told",
+                () -> told.equals(Map.of(new TopicPartition("t", 0), 500L, new TopicPartition("t", 1), 500L)));
         assertThat(committed(0)).isEqualTo(500);
         consumer.close();
         send(10);

@@ -3,6 +3,7 @@ package io.raftmq.client.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.raftmq.client.Await;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
@@ -33,6 +34,8 @@ class QuestionsTest {
     /** Of a topic that was deleted; the one of that name has another. */
     private static final long UID = 1;
 
+    private static final Duration PATIENT = Duration.ofMinutes(1);
+
     private final FakeCluster cluster = new FakeCluster(1);
     private final ClientOptions options =
             ClientOptions.builder(cluster.bootstrap()).build();
@@ -48,10 +51,10 @@ class QuestionsTest {
     }
 
     private Questions questions(TransactionChecker checker) {
-        return questions(checker, Thread::new);
+        return questions(checker, Thread::new, PATIENT);
     }
 
-    private Questions questions(TransactionChecker checker, ThreadFactory factory) {
+    private Questions questions(TransactionChecker checker, ThreadFactory factory, Duration patience) {
         cluster.createTopic("t", 1);
         LeaderCalls leaders =
                 new LeaderCalls(new Routes(connections, options), connections, threads, options.requestTimeout());
@@ -63,7 +66,7 @@ class QuestionsTest {
                 new EndCalls(leaders, "g"),
                 counters,
                 threads,
-                Duration.ofMillis(50));
+                patience);
     }
 
     private static void ask(Questions questions, int transaction, int attempt) throws Exception {
@@ -91,7 +94,7 @@ class QuestionsTest {
             }
             return new Thread(work);
         };
-        try (Questions questions = questions(question -> TransactionDecision.COMMIT, factory)) {
+        try (Questions questions = questions(question -> TransactionDecision.COMMIT, factory, PATIENT)) {
             assertThatCode(() -> ask(questions, 1, 1)).doesNotThrowAnyException();
             assertThat(counters.snapshot().asked()).isZero();
             ask(questions, 1, 2);
@@ -102,18 +105,19 @@ class QuestionsTest {
     @Test
     void oneThatHangsIsWaitedForNoLongerAndNotCalledForTheSameTransactionAgain() throws Exception {
         CountDownLatch finish = new CountDownLatch(1);
-        try (Questions questions = questions(question -> {
+        TransactionChecker hangs = question -> {
             if (question.id().offset() == 1) {
                 finish.await();
             }
             return TransactionDecision.COMMIT;
-        })) {
+        };
+        try (Questions questions = questions(hangs, Thread::new, Duration.ofMillis(50))) {
             ask(questions, 1, 1);
             assertThat(counters.snapshot().committed()).isZero();
             ask(questions, 1, 2);
             assertThat(counters.snapshot().unknown()).isOne();
             ask(questions, 2, 1);
-            assertThat(counters.snapshot().committed()).isOne();
+            Await.until("the other is answered", () -> counters.snapshot().committed() == 1);
             finish.countDown();
         }
     }

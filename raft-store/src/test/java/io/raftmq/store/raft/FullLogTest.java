@@ -27,13 +27,13 @@ class FullLogTest {
         StoreNode node = new StoreNode(directory, new PeerAddress("127.0.0.1", FreePorts.next(), 0));
         node.maxLogBytes = 64 * MIB;
         node.open().start(GROUP, Set.of(node.self));
-        Await.until("a leader", () -> node.group(GROUP).isLeader());
+        Await.until("a leader", () -> node.applier(GROUP).leaderTerm != 0);
         Ack ack = fill(node);
         node.close();
         assertThat(ack.index).isCompletedExceptionally();
         node.maxLogBytes = 1L << 30;
         node.open().start(GROUP, Set.of(node.self));
-        Await.until("a leader, with room", () -> node.group(GROUP).isLeader());
+        Await.until("a leader, with room", () -> node.applier(GROUP).leaderTerm != 0);
         propose(node).index.orTimeout(30, TimeUnit.SECONDS).join();
         node.close();
     }

@@ -133,7 +133,7 @@ class QuarantineTest {
             flipAByteOf("the very last 0", node);
         }
 
-        cluster.leader(GROUP).group(GROUP).catchUp().join();
+        cluster.askLeader(GROUP, RaftGroup::catchUp);
 
         cluster.nodes.forEach(
                 node -> assertThat(node.store().stats().quarantined()).isZero());
