@@ -2,14 +2,19 @@ package io.raftmq.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.Membership;
 import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +69,29 @@ class ReplicatedGroupTest {
                 "JRaft's reads are looked after by no thread",
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().startsWith("ReadOnlyService")));
+    }
+
+    @Test
+    void aLargeEntryIsLentToItsFirstReader() throws IOException {
+        assumeThat(Files.getFileStore(directory).type()).isIn("ext4", "xfs");
+        String large = "x".repeat(100_000);
+        long index = cluster.propose(GROUP, 1, large);
+        cluster.awaitApplied(GROUP, index);
+        RaftGroup replica = cluster.nodes.get(0).group(GROUP);
+
+        try (LentPayload payload = Await.value("the loan", () -> borrowOnceStored(replica, index))) {
+            assertThat(StandardCharsets.UTF_8.decode(payload.bytes()).toString())
+                    .isEqualTo(large + 0);
+        }
+    }
+
+    /** A replica may apply what the others have stored before its own log has it. */
+    private static Optional<LentPayload> borrowOnceStored(RaftGroup replica, long index) {
+        try {
+            return replica.borrow(index, 0);
+        } catch (EntryGoneException notYet) {
+            return Optional.empty();
+        }
     }
 
     @Test
