@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
@@ -64,11 +65,19 @@ class ClientTlsTest {
             for (int i = 0; i < 100; i++) { // so that memory has the first ones no more
                 node.produce(uid, new byte[10]);
             }
-            WireProbe.Reply plain = node.fetch(uid, 0, 6 << 20);
-            assertThat(plain.payload().length).isGreaterThan(3 << 20);
-            assertThat(secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
-                            .payload())
-                    .isEqualTo(plain.payload());
+            System.gc();
+            byte[] first = secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
+                    .payload();
+            byte[] plain = node.fetch(uid, 0, 6 << 20).payload();
+            byte[] later = secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
+                    .payload();
+
+            assertThat(plain.length).isGreaterThan(3 << 20);
+            assertThat(first).as("from memory that the log lent").isEqualTo(plain);
+            assertThat(later).as("from the page cache").isEqualTo(plain);
+            assumeThat(node.node.view().store().directReads().bytes())
+                    .as("this disk can be read past the page cache")
+                    .isPositive();
         }
     }
 

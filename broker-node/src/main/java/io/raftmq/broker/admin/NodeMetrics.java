@@ -143,6 +143,7 @@ final class NodeMetrics implements AutoCloseable {
                 "Seconds for which old messages were held back from their readers, since others sent",
                 node,
                 n -> n.counters().heldBackSeconds());
+        DirectReadMetrics.register(registry, node);
         ClaimMetrics.register(registry, node.counters().claims());
         StoryMetrics.register(registry, node.counters().stories());
         RetryMetrics.register(registry, node);

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.Durations;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
@@ -128,6 +129,11 @@ public final class CommitLog implements AutoCloseable {
     /** How long each write took since the log was opened, with the sync if one was asked for. */
     public Durations writes() {
         return parts.counters().writes();
+    }
+
+    /** What has become of its reads past the page cache. */
+    public DirectReadStats directReads() {
+        return parts.reader().directReads();
     }
 
     /** Sizes and counters, for metrics and for refusing sends before the disk is full. */

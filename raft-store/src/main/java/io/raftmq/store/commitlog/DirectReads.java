@@ -1,10 +1,16 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.commitlog.ReadMemory.Loan;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads large records past the page cache for the first who wants them: most of a backlog is read once, and bringing it into the
@@ -22,9 +28,14 @@ final class DirectReads {
 
     private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    private static final Logger LOG = LoggerFactory.getLogger(DirectReads.class);
+
     private final int block;
     private final ReadMemory memory = new ReadMemory(MEMORY_BYTES, HugePages::allocate);
     private final RecentPlaces wanted;
+    private final LongAdder bytesRead = new LongAdder();
+    private final LongAdder withoutMemory = new LongAdder();
+    private final AtomicLong failed = new AtomicLong();
 
     /** @param block {@link Disk#block} */
     DirectReads(int block, LongSupplier monotonicNanos) {
@@ -41,7 +52,7 @@ final class DirectReads {
      * @param wantedFrom where in its payload begins what the reader wants
      */
     @Nullable
-    Loan read(Segment segment, long offset, int bytes, int wantedFrom) throws IOException {
+    Loan read(Segment segment, long offset, int bytes, int wantedFrom) {
         long place = segment.start() + offset + (wantedFrom < BEGINNING ? 0 : 1);
         if (block == 1 || bytes < LEAST_BYTES || wanted.contains(place)) {
             return null;
@@ -50,17 +61,39 @@ final class DirectReads {
         long from = Blocks.down(offset, block);
         Loan loan = memory.lend((int) (Blocks.up(offset + bytes, block) - from));
         if (loan == null) {
+            withoutMemory.increment();
             return null;
         }
-        boolean whole = false;
+        boolean lent = false;
         try {
-            whole = from + segment.file().readPastTheCache(loan.bytes(), from) >= offset + bytes;
+            if (from + segment.file().readPastTheCache(loan.bytes(), from) < offset + bytes) {
+                throw new EOFException("the read ended within the record at " + offset);
+            }
             loan.narrow((int) (offset - from), bytes);
-            return whole ? loan : null;
+            bytesRead.add(bytes);
+            lent = true;
+            return loan;
+        } catch (IOException e) {
+            failed(segment, e);
+            return null;
         } finally {
-            if (!whole) {
+            if (!lent) {
                 loan.close();
             }
         }
+    }
+
+    /** Told once: what makes one fail may make all. */
+    private void failed(Segment segment, IOException why) {
+        if (failed.incrementAndGet() == 1) {
+            LOG.warn(
+                    "log: a read of {} past the page cache failed, and is left to the cache; later ones are only counted: {}",
+                    Segment.name(segment.start()),
+                    why.toString());
+        }
+    }
+
+    DirectReadStats stats() {
+        return new DirectReadStats(bytesRead.sum(), withoutMemory.sum(), failed.get());
     }
 }

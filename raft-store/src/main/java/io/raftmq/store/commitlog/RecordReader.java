@@ -3,6 +3,7 @@ package io.raftmq.store.commitlog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
@@ -60,7 +61,11 @@ final class RecordReader {
         }
     }
 
-    private @Nullable LentPayload lent(Spot spot, int wantedFrom) throws IOException {
+    DirectReadStats directReads() {
+        return direct.stats();
+    }
+
+    private @Nullable LentPayload lent(Spot spot, int wantedFrom) {
         Loan loan = checked.contains(spot.position())
                 ? null
                 : direct.read(spot.segment(), spot.offset, RecordHeader.BYTES + spot.length, wantedFrom);

@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.Durations;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
@@ -147,6 +148,11 @@ public final class GroupHost implements AutoCloseable {
     /** See {@link io.raftmq.store.raft.RaftStore#logWrites}. */
     public Durations logWrites() {
         return resources.commitLog().writes();
+    }
+
+    /** See {@link io.raftmq.store.raft.RaftStore#directReads}. */
+    public DirectReadStats directReads() {
+        return resources.commitLog().directReads();
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#stats}. */

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.Durations;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
@@ -101,6 +102,11 @@ public final class RaftStore implements AutoCloseable {
     /** How long each write to the log took since the store was opened, with the sync if one was asked for. */
     public Durations logWrites() {
         return host.logWrites();
+    }
+
+    /** What has become of the log's reads past the page cache. */
+    public DirectReadStats directReads() {
+        return host.directReads();
     }
 
     public StoreStats stats() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
 import java.io.IOException;
@@ -89,6 +90,9 @@ final class FirstReadersTest {
             borrow(index, 0).ifPresent(kept::add);
         }
         assertThat(kept).hasSizeBetween(last / 2, DirectReads.MEMORY_BYTES / SIZE);
+        assertThat(log.directReads())
+                .isEqualTo(new DirectReadStats(
+                        (long) kept.size() * (RecordHeader.BYTES + SIZE), last - 1 - kept.size(), 0));
 
         kept.get(0).close();
         assertThat(borrow(last, 0)).isPresent();
@@ -118,6 +122,7 @@ final class FirstReadersTest {
         }
 
         assertThat(borrow(1, WITHIN_THE_FIRST)).isEmpty();
+        assertThat(log.directReads()).isEqualTo(new DirectReadStats(RecordHeader.BYTES + SIZE, 0, 1));
     }
 
     @Test
