@@ -1,112 +1,98 @@
 package peers;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * What readers that catch up cost producers. The producers' maximum is measured first; then they send at half of it, alone
- * and with readers of another, full topic beside them, in turn. Options: count= (stored messages), readers=, secs=, turns=
+ * What a reader that catches up costs producers. The producers' maximum is measured first; then they send at half of it, alone and
+ * with the reader of another, full topic beside them. The turns are short and go A B B A, and each pair of them has a topic that is
+ * deleted after it: so what the machine does meanwhile befalls both sides alike, and the disk need not keep what all turns wrote.
+ * Options: count= (stored messages), secs= and warmSecs= (of a turn), pairs=
  */
 final class Beside {
     private static final int IN_FLIGHT = 4096;
 
+    private record Pair(Paced alone, Paced beside) {}
+
+    private final Driver driver;
+    private final int parts = Bench.i("parts", 8), size = Bench.i("size", 1024);
+    private final int secs = Bench.i("secs", 2), warm = Bench.i("warmSecs", 1);
+
+    private Beside(Driver driver) {
+        this.driver = driver;
+    }
+
     static void run(Driver d) throws Exception {
-        int parts = Bench.i("parts", 8), size = Bench.i("size", 1024), count = Bench.i("count", 400_000);
-        String full = Bench.topic() + "full", topic = Bench.topic() + "sent";
+        new Beside(d).measure();
+    }
+
+    private void measure() throws Exception {
+        String full = Bench.topic();
+        int stored = CatchUp.store(driver, full, parts, size, Bench.i("count", 1_000_000));
+        double most = most();
+        int rate = Bench.i("rate", (int) (most / 2));
+        List<Pair> pairs = new ArrayList<>();
+        try (Rereader reader = new Rereader(driver, full, stored)) {
+            Warm.until(() -> pair(rate, reader, true));
+            reader.forget();
+            for (int k = 0; k < Bench.i("pairs", 12); k++) pairs.add(pair(rate, reader, k % 2 == 0));
+            Bench.res.put("readPerS", reader.perSecond());
+        }
         Bench.shape(parts, size);
-        d.createTopic(full, parts);
-        d.createTopic(topic, parts);
-        int stored = count - (int) blast(d, full, size, count);
-        double most;
-        try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
-            Warm.up(sender, size);
-            most = Bench.rate(sender, size, 2, IN_FLIGHT);
-        }
-        int rate = (int) (most / 2);
-        Histogram alone = Bench.histo(), beside = Bench.histo();
-        AtomicLong errors = new AtomicLong(), read = new AtomicLong();
-        double besideSeconds = 0;
-        int secs = Bench.i("secs", 10), warm = Bench.i("warmSecs", 2);
-        for (int turn = 0; turn < Bench.i("turns", 2); turn++) {
-            Paced quiet = new Paced(d, topic, parts, size, rate, secs, warm);
-            quiet.measure(null);
-            alone.add(quiet.send);
-            Paced busy = new Paced(d, topic, parts, size, rate, secs, warm);
-            long since = System.nanoTime();
-            try (Readers readers = new Readers(d, full, stored, Bench.i("readers", 1), read)) { busy.measure(null); }
-            besideSeconds += (System.nanoTime() - since) / 1e9;
-            beside.add(busy.send);
-            errors.addAndGet(quiet.errors.get() + busy.errors.get());
-        }
         Bench.res.put("mostPerS", most);
         Bench.res.put("rate", rate);
-        Bench.res.put("errors", errors.get());
-        Bench.res.put("readPerS", read.get() / besideSeconds);
+        report(pairs);
+        driver.deleteTopic(full);
+    }
+
+    private double most() throws Exception {
+        String topic = Bench.topic();
+        driver.createTopic(topic, parts);
+        try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
+            Warm.up(sender, size);
+            return Bench.rate(sender, size, 2, IN_FLIGHT);
+        } finally {
+            driver.deleteTopic(topic);
+        }
+    }
+
+    private Pair pair(int rate, Rereader reader, boolean aloneFirst) throws Exception {
+        String topic = Bench.topic();
+        driver.createTopic(topic, parts);
+        Pair pair = new Pair(new Paced(driver, topic, parts, size, rate, secs, warm), new Paced(driver, topic, parts, size, rate, secs, warm));
+        if (aloneFirst) pair.alone.measure(null);
+        reader.readDuring(() -> pair.beside.measure(null));
+        if (!aloneFirst) pair.alone.measure(null);
+        driver.deleteTopic(topic);
+        return pair;
+    }
+
+    private static void report(List<Pair> pairs) {
+        Histogram alone = Bench.histo(), beside = Bench.histo();
+        long errors = 0;
+        List<String> each = new ArrayList<>();
+        for (Pair pair : pairs) {
+            alone.add(pair.alone.send);
+            beside.add(pair.beside.send);
+            errors += pair.alone.errors.get() + pair.beside.errors.get();
+            each.add(String.format(Locale.ROOT, "%.1f:%.1f", p99Ms(pair.alone.send), p99Ms(pair.beside.send)));
+        }
+        Bench.res.put("errors", errors);
         Bench.lat("alone", alone);
         Bench.lat("beside", beside);
         Bench.res.put("besideRatio", ratio(beside, alone));
-        d.deleteTopic(full);
-        d.deleteTopic(topic);
+        Bench.res.put("middlePairRatio", pairs.stream().mapToDouble(pair -> ratio(pair.beside.send, pair.alone.send)).sorted().toArray()[pairs.size() / 2]);
+        Bench.res.put("pairsP99ms", String.join(" ", each));
+    }
+
+    private static double p99Ms(Histogram nanos) {
+        return nanos.getValueAtPercentile(99) / 1e6;
     }
 
     /** How many times a p99 is another one. */
     static double ratio(Histogram now, Histogram before) {
         return (double) now.getValueAtPercentile(99) / Math.max(1, before.getValueAtPercentile(99));
-    }
-
-    private static long blast(Driver d, String topic, int size, int count) throws Exception {
-        AtomicLong failed = new AtomicLong();
-        try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
-            Bench.blast(sender, size, count, 2, IN_FLIGHT, null, failed);
-        }
-        return failed.get();
-    }
-
-    /** Readers that read a topic from its start, each with a new group, again and again until closed. */
-    private static final class Readers implements AutoCloseable {
-        private final AtomicBoolean stop = new AtomicBoolean();
-        private final List<Thread> threads = new ArrayList<>();
-
-        Readers(Driver d, String topic, int stored, int readers, AtomicLong read) {
-            for (int k = 0; k < readers; k++) {
-                Thread thread = new Thread(() -> {
-                    while (!stop.get()) {
-                        try {
-                            readOnce(d, topic, stored, read);
-                        } catch (Exception e) {
-                            Bench.res.put("firstError", e);
-                            return;
-                        }
-                    }
-                }, "reader-" + k);
-                threads.add(thread);
-                thread.start();
-            }
-        }
-
-        private void readOnce(Driver d, String topic, int stored, AtomicLong read) throws Exception {
-            Map<String, String> options = new HashMap<>(Bench.opt);
-            options.put("group", "g" + Long.toString(System.nanoTime(), 36));
-            AtomicLong got = new AtomicLong();
-            CountDownLatch all = new CountDownLatch(1);
-            try (Driver.Receiver receiver = d.receiver(topic, options, body -> {
-                if (!stop.get()) read.incrementAndGet();
-                if (got.incrementAndGet() == stored) all.countDown();
-            })) {
-                while (!stop.get() && !all.await(20, TimeUnit.MILLISECONDS)) { }
-            }
-        }
-
-        @Override public void close() throws InterruptedException {
-            stop.set(true);
-            for (Thread thread : threads) thread.join();
-        }
     }
 }

@@ -11,6 +11,8 @@ import java.util.function.ToDoubleFunction;
 
 /** Stored messages, read from their start by one new group after the other. Readers differ by their turn, for caches fill. */
 final class CatchUp {
+    private static final int WARMING_READERS = 20;
+
     private record Reader(double secondsPerMessage, double serverCpuSPerM) {}
 
     static void run(Driver d) throws Exception {
@@ -25,15 +27,15 @@ final class CatchUp {
         if (!Bench.opt.containsKey("topic")) d.deleteTopic(topic);
     }
 
-    /** A small backlog with a first, a second and a later reader. */
+    /** A small backlog with a first, a second and many later readers: compilers count calls, and a GB is but a thousand fetches. */
     private static void readers(Driver d, String topic, int parts, int size, int count) throws Exception {
         int stored = store(d, topic, parts, size, count);
-        for (int turn = 0; turn < 3; turn++) read(d, topic, stored);
+        for (int turn = 0; turn < WARMING_READERS; turn++) read(d, topic, stored);
         d.deleteTopic(topic);
     }
 
     /** Answers how many were stored. */
-    private static int store(Driver d, String topic, int parts, int size, int count) throws Exception {
+    static int store(Driver d, String topic, int parts, int size, int count) throws Exception {
         d.createTopic(topic, parts);
         AtomicLong failed = new AtomicLong();
         try (Driver.Sender sender = d.sender(topic, Bench.opt)) {

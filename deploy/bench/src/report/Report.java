@@ -34,6 +34,7 @@ public final class Report {
             new Figure("aloneP99ms", "half of that, until acknowledged, p99 ms", false),
             new Figure("besideP99ms", "... with readers beside, p99 ms", false),
             new Figure("besideRatio", "... against without", false),
+            new Figure("middlePairRatio", "... in the middle pair of turns", false),
             new Figure("readPerS", "messages a second to those readers", true),
             new Figure("createMs", "until all partitions have a leader, ms", false),
             new Figure("firstMsgEachMs", "... and each has acknowledged a message, ms", false),

@@ -1,0 +1,85 @@
+package peers;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reads a topic from its start to its end, again and again with a new group, but only while it is let; then goes on where it was. */
+final class Rereader implements AutoCloseable {
+    private final Driver driver;
+    private final String topic;
+    private final int stored;
+    private final Thread thread = new Thread(this::readOn, "rereader");
+    private final AtomicLong read = new AtomicLong();
+    private volatile CountDownLatch let = new CountDownLatch(1);
+    private volatile boolean closed;
+    private volatile Exception failure;
+    private long nanos;
+
+    Rereader(Driver driver, String topic, int stored) {
+        this.driver = driver;
+        this.topic = topic;
+        this.stored = stored;
+        thread.start();
+    }
+
+    void readDuring(Warm.Work work) throws Exception {
+        long since = System.nanoTime();
+        let.countDown();
+        try {
+            work.run();
+        } finally {
+            let = new CountDownLatch(1);
+            nanos += System.nanoTime() - since;
+        }
+        if (failure != null) throw failure;
+    }
+
+    /** Messages a second while it was let, since it was told to {@link #forget}. */
+    double perSecond() {
+        return read.get() * 1e9 / nanos;
+    }
+
+    void forget() {
+        read.set(0);
+        nanos = 0;
+    }
+
+    private void readOn() {
+        try {
+            while (!closed) readOnce();
+        } catch (Exception e) {
+            failure = e;
+        }
+    }
+
+    private void readOnce() throws Exception {
+        Map<String, String> options = new HashMap<>(Bench.opt);
+        options.put("group", "g" + Long.toString(System.nanoTime(), 36));
+        CountDownLatch left = new CountDownLatch(stored);
+        try (Driver.Receiver receiver = driver.receiver(topic, options, body -> {
+            awaitLet();
+            read.incrementAndGet();
+            left.countDown();
+        })) {
+            while (!closed && !left.await(20, TimeUnit.MILLISECONDS)) { }
+        }
+    }
+
+    private void awaitLet() {
+        try {
+            let.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        let.countDown();
+        thread.join();
+    }
+}
