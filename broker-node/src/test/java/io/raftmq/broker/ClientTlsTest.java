@@ -13,6 +13,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TlsOptions;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -75,9 +76,8 @@ class ClientTlsTest {
             assertThat(plain.length).isGreaterThan(3 << 20);
             assertThat(first).as("from memory that the log lent").isEqualTo(plain);
             assertThat(later).as("from the page cache").isEqualTo(plain);
-            assumeThat(node.node.view().store().directReads().bytes())
-                    .as("this disk can be read past the page cache")
-                    .isPositive();
+            assumeThat(Files.getFileStore(dir).type()).isIn("ext4", "xfs");
+            assertThat(node.node.view().store().directReads().bytes()).isPositive();
         }
     }
 
