@@ -32,7 +32,7 @@ final class Beside {
         String full = Bench.topic();
         int stored = CatchUp.store(driver, full, parts, size, Bench.i("count", 1_000_000));
         double most = most();
-        int rate = Bench.i("rate", (int) (most / 2));
+        int rate = (int) (most / 2);
         List<Pair> pairs = new ArrayList<>();
         try (Rereader reader = new Rereader(driver, full, stored)) {
             Warm.until(() -> pair(rate, reader, true));
