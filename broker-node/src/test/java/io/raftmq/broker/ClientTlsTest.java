@@ -70,14 +70,15 @@ class ClientTlsTest {
             byte[] first = secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
                     .payload();
             byte[] plain = node.fetch(uid, 0, 6 << 20).payload();
-            byte[] later = secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
-                    .payload();
 
             assertThat(plain.length).isGreaterThan(3 << 20);
             assertThat(first).as("from memory that the log lent").isEqualTo(plain);
-            assertThat(later).as("from the page cache").isEqualTo(plain);
+            node.pastThePageCacheAndThroughIt(() -> assertThat(
+                            secure.ask(ApiKey.FETCH, SingleNode.fetching(uid, 0, 6 << 20))
+                                    .payload())
+                    .isEqualTo(plain));
             assumeThat(Files.getFileStore(dir).type()).isIn("ext4", "xfs");
-            assertThat(node.node.view().store().directReads().bytes()).isPositive();
+            assertThat(node.bytesReadPastThePageCache()).isPositive();
         }
     }
 

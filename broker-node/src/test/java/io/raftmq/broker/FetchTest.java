@@ -56,11 +56,12 @@ class FetchTest {
             sent.add(body(random, size));
             assertThat(node.produce(uid, sent.get(sent.size() - 1))).isEqualTo(sent.size() - 1);
         }
-        // Memory forgets them: the first reader's come past the page cache, the others' through it.
-        System.gc();
-        assertThat(readAll(uid, 4 * MIB)).containsExactlyElementsOf(sent);
-        assertThat(readAll(uid, 1)).containsExactlyElementsOf(sent);
-        assertThat(readAll(uid, 300 * KIB)).containsExactlyElementsOf(sent);
+        System.gc(); // memory forgets them
+        node.pastThePageCacheAndThroughIt(() -> {
+            assertThat(readAll(uid, 4 * MIB)).containsExactlyElementsOf(sent);
+            assertThat(readAll(uid, 1)).containsExactlyElementsOf(sent);
+            assertThat(readAll(uid, 300 * KIB)).containsExactlyElementsOf(sent);
+        });
     }
 
     @Test

@@ -87,6 +87,22 @@ final class SingleNode implements AutoCloseable {
         return probe.ask(ApiKey.FETCH, fetching(uid, offset, maxBytes));
     }
 
+    /** Reads again and again, until the log has nothing of it come past the page cache any more. */
+    void pastThePageCacheAndThroughIt(Reading reading) throws Exception {
+        for (long before = -1; bytesReadPastThePageCache() > before; ) {
+            before = bytesReadPastThePageCache();
+            reading.run();
+        }
+    }
+
+    interface Reading {
+        void run() throws Exception;
+    }
+
+    long bytesReadPastThePageCache() {
+        return node.view().store().directReads().bytes();
+    }
+
     static FetchRequest fetching(long uid, long offset, int maxBytes) {
         return FetchRequest.newBuilder()
                 .setTopicUid(uid)

@@ -51,13 +51,12 @@ public interface RaftGroup {
     LogSlice slice(long index);
 
     /**
-     * The payload of a large entry that nobody has read lately, from the disk and past the page cache. Blocks. Empty if
+     * The payload of a large entry that few have read lately, from the disk and past the page cache. Blocks. Empty if
      * {@link #slice} is the better way, or has something to say about the entry. The caller closes what it gets.
      *
-     * @param wantedFrom where in the payload the part begins that the caller wants, bytes
      * @throws EntryGoneException if the index is not in the log
      */
-    Optional<LentPayload> borrow(long index, int wantedFrom);
+    Optional<LentPayload> borrow(long index);
 
     /**
      * An entry's payload, read-only, if it was appended lately and memory still has it. Looks at no disk; nothing is said

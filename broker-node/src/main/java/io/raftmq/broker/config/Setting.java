@@ -153,7 +153,7 @@ public enum Setting {
             ValueKind.BOOLEAN,
             "true",
             "Whether the CommitLog is written past the page cache (O_DIRECT), and a backlog read past it"
-                    + " the first time, where the file system can."),
+                    + " unless many want it, where the file system can."),
     DISK_TRIM_PERCENT(
             "disk.trim.percent",
             ValueKind.INTEGER,

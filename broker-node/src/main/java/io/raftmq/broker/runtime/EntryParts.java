@@ -83,8 +83,7 @@ final class EntryParts {
 
     /** False if the log does not lend their entry. */
     private static boolean addBorrowed(List<QueueEntry> batches, RaftGroup group, List<ReferenceCounted> parts) {
-        QueueEntry first = batches.get(0);
-        LentPayload payload = group.borrow(first.raftIndex(), first.position()).orElse(null);
+        LentPayload payload = group.borrow(batches.get(0).raftIndex()).orElse(null);
         if (payload == null) {
             return false;
         }

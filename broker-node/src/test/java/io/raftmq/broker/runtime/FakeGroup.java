@@ -135,7 +135,7 @@ final class FakeGroup implements RaftGroup {
     }
 
     @Override
-    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+    public Optional<LentPayload> borrow(long index) {
         return Optional.ofNullable(lendable.get(index)).map(payload -> new LentPayload() {
             @Override
             public ByteBuffer bytes() {

@@ -96,7 +96,7 @@ final class FakeGroup implements RaftGroup {
     }
 
     @Override
-    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+    public Optional<LentPayload> borrow(long index) {
         return Optional.empty();
     }
 

@@ -4,7 +4,6 @@ import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.commitlog.ReadMemory.Loan;
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -13,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads large records past the page cache for the first who wants them: most of a backlog is read once, and bringing it into the
- * cache would cost more than all else. What is wanted again is left to the cache, as 2Q does (Johnson and Shasha, VLDB 1994).
- * Thread-safe.
+ * Reads large records past the page cache: most of a backlog is read once or a few times, and bringing it into the cache would cost
+ * more than all else. What the cache is to have says {@link ReadAdmission}. Thread-safe.
  */
 final class DirectReads {
     /** Smaller records are had faster where the kernel reads ahead. */
@@ -23,16 +21,12 @@ final class DirectReads {
 
     static final int MEMORY_BYTES = 32 << 20;
 
-    /** Who wants a payload from further in than this has had its beginning, and goes on. */
-    private static final int BEGINNING = 4 << 10;
-
-    private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(DirectReads.class);
 
     private final int block;
     private final ReadMemory memory = new ReadMemory(MEMORY_BYTES, HugePages::allocate);
-    private final RecentPlaces wanted;
+    private final LongSupplier monotonicNanos;
+    private final ReadAdmission admission;
     private final LongAdder bytesRead = new LongAdder();
     private final LongAdder withoutMemory = new LongAdder();
     private final AtomicLong failed = new AtomicLong();
@@ -40,24 +34,33 @@ final class DirectReads {
     /** @param block {@link Disk#block} */
     DirectReads(int block, LongSupplier monotonicNanos) {
         this.block = block;
-        this.wanted = new RecentPlaces(REMEMBERED_NANOS, monotonicNanos);
+        this.monotonicNanos = monotonicNanos;
+        this.admission = new ReadAdmission(monotonicNanos);
     }
 
     /**
-     * The record, unchecked; null if it is better read through the cache. An answer may end within a record, so that each is read
-     * here twice at most: for who begins it, and for who goes on.
+     * The record, unchecked; null if it is better read through the cache.
      *
      * @param offset where the record begins in its segment
      * @param bytes of the whole record
-     * @param wantedFrom where in its payload begins what the reader wants
      */
     @Nullable
-    Loan read(Segment segment, long offset, int bytes, int wantedFrom) {
-        long place = segment.start() + offset + (wantedFrom < BEGINNING ? 0 : 1);
-        if (block == 1 || bytes < LEAST_BYTES || wanted.contains(place)) {
+    Loan read(Segment segment, long offset, int bytes) {
+        if (block == 1 || bytes < LEAST_BYTES) {
             return null;
         }
-        wanted.add(place);
+        long position = segment.start() + offset;
+        long since = monotonicNanos.getAsLong();
+        Loan loan = admission.admits(position) ? null : fromTheDisk(segment, offset, bytes);
+        if (loan == null) {
+            admission.admitted(position);
+        } else {
+            admission.readPast(position, since);
+        }
+        return loan;
+    }
+
+    private @Nullable Loan fromTheDisk(Segment segment, long offset, int bytes) {
         long from = Blocks.down(offset, block);
         Loan loan = memory.lend((int) (Blocks.up(offset + bytes, block) - from));
         if (loan == null) {

@@ -53,7 +53,7 @@ public interface GroupLog {
     LogSlice slice(long index);
 
     /** As {@link io.raftmq.store.RaftGroup#borrow}. */
-    Optional<LentPayload> borrow(long index, int wantedFrom);
+    Optional<LentPayload> borrow(long index);
 
     /** Lets go of all entries below {@code firstKept}. Logical; space comes back by whole segments. */
     void truncatePrefix(long firstKept);

@@ -122,8 +122,8 @@ final class GroupView implements GroupLog {
     }
 
     @Override
-    public Optional<LentPayload> borrow(long entry, int wantedFrom) {
-        return Optional.ofNullable(reader.borrow(index, entry, wantedFrom));
+    public Optional<LentPayload> borrow(long entry) {
+        return Optional.ofNullable(reader.borrow(index, entry));
     }
 
     @Override

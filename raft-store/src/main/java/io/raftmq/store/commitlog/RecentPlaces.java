@@ -4,12 +4,13 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers, without promise, positions of the log for a while. Positions are never used twice, so it cannot mistake one for
+ * Remembers, without promise, positions of the log for a while, and of each a small count. Positions are never used twice, so it cannot mistake one for
  * another. Thread-safe.
  */
 final class RecentPlaces {
 
     private static final int SLOT_BITS = 14;
+    private static final int COUNT_BITS = 4;
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
     /** All that it holds is forgotten together. */
@@ -31,11 +32,22 @@ final class RecentPlaces {
     }
 
     boolean contains(long position) {
-        return slots().getOpaque(slot(position)) == position;
+        return times(position) > 0;
     }
 
     void add(long position) {
-        slots().setOpaque(slot(position), position);
+        set(position, 1);
+    }
+
+    /** 0 if it is not remembered. */
+    int times(long position) {
+        long held = slots().getOpaque(slot(position));
+        return held >>> COUNT_BITS == position ? (int) (held & ((1 << COUNT_BITS) - 1)) : 0;
+    }
+
+    /** @param times below 16 */
+    void set(long position, int times) {
+        slots().setOpaque(slot(position), (position << COUNT_BITS) | times);
     }
 
     private AtomicLongArray slots() {

@@ -50,10 +50,10 @@ final class RecordReader {
 
     /** Null also for whatever goes wrong: the reader turns to {@link #slice}, which mends or tells of it. */
     @Nullable
-    LentPayload borrow(GroupIndex index, long entry, int wantedFrom) {
+    LentPayload borrow(GroupIndex index, long entry) {
         EntryPlace place = hold(index, entry);
         try {
-            return load(index.group(), place, spot -> lent(spot, wantedFrom));
+            return load(index.group(), place, this::lent);
         } catch (IOException notThisWay) {
             return null;
         } finally {
@@ -65,10 +65,10 @@ final class RecordReader {
         return direct.stats();
     }
 
-    private @Nullable LentPayload lent(Spot spot, int wantedFrom) {
+    private @Nullable LentPayload lent(Spot spot) {
         Loan loan = checked.contains(spot.position())
                 ? null
-                : direct.read(spot.segment(), spot.offset, RecordHeader.BYTES + spot.length, wantedFrom);
+                : direct.read(spot.segment(), spot.offset, RecordHeader.BYTES + spot.length);
         if (loan == null) {
             return null;
         }

@@ -78,7 +78,7 @@ final class QuarantinedGroup implements HostedGroup {
     }
 
     @Override
-    public Optional<LentPayload> borrow(long index, int wantedFrom) {
+    public Optional<LentPayload> borrow(long index) {
         return Optional.empty();
     }
 

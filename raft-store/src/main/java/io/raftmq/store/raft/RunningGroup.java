@@ -208,8 +208,8 @@ final class RunningGroup implements HostedGroup, GroupContext {
     }
 
     @Override
-    public Optional<LentPayload> borrow(long index, int wantedFrom) {
-        return index < firstIndex() ? Optional.empty() : log.borrow(index, wantedFrom);
+    public Optional<LentPayload> borrow(long index) {
+        return index < firstIndex() ? Optional.empty() : log.borrow(index);
     }
 
     @Override

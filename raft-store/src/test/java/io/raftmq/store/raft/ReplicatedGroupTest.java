@@ -88,7 +88,7 @@ class ReplicatedGroupTest {
     /** A replica may apply what the others have stored before its own log has it. */
     private static Optional<LentPayload> borrowOnceStored(RaftGroup replica, long index) {
         try {
-            return replica.borrow(index, 0);
+            return replica.borrow(index);
         } catch (EntryGoneException notYet) {
             return Optional.empty();
         }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Large entries of a real disk, which go past the page cache to who wants them first. */
-final class FirstReadersTest {
+/** Large entries of a real disk, which go past the page cache to the first few who want them. */
+final class DirectReadsTest {
     private static final GroupId GROUP = new GroupId(1, 0);
     private static final GroupId NEIGHBOUR = new GroupId(1, 1);
     private static final int SIZE = 300_001;
@@ -55,20 +55,23 @@ final class FirstReadersTest {
         append(41, 42);
 
         for (int index = 1; index <= 42; index++) {
-            try (LentPayload payload = borrow(index, 0).orElseThrow()) {
+            try (LentPayload payload = borrow(index).orElseThrow()) {
                 assertThat(payload.bytes()).isEqualTo(ByteBuffer.wrap(Entries.payload(index, 1, SIZE)));
             }
         }
     }
 
     @Test
-    void whoGoesOnWithAnEntryIsNoSecondReader() {
-        append(1, 1);
+    void whatManyWantIsLeftToThePageCache() {
+        append(1, 2);
+        borrow(1).orElseThrow().close();
+        // Fewer, if the disk is slow.
+        for (int reader = 1; reader < ReadAdmission.MOST_READS; reader++) {
+            borrow(1).ifPresent(LentPayload::close);
+        }
 
-        assertThat(borrow(1, 20)).as("its beginning").isPresent();
-        assertThat(borrow(1, 100_000)).as("its rest").isPresent();
-        assertThat(borrow(1, 20)).as("its beginning again").isEmpty();
-        assertThat(borrow(1, 200_000)).as("a third part").isEmpty();
+        assertThat(borrow(1)).isEmpty();
+        assertThat(borrow(2)).isPresent();
     }
 
     @Test
@@ -77,8 +80,8 @@ final class FirstReadersTest {
         log.group(GROUP).append(Entries.run(2, 2, 1, DirectReads.LEAST_BYTES / 2), true);
         log.group(GROUP).slice(1).close();
 
-        assertThat(borrow(1, 0)).isEmpty();
-        assertThat(borrow(2, 0)).isEmpty();
+        assertThat(borrow(1)).isEmpty();
+        assertThat(borrow(2)).isEmpty();
     }
 
     @Test
@@ -87,7 +90,7 @@ final class FirstReadersTest {
         append(1, last);
         List<LentPayload> kept = new ArrayList<>();
         for (int index = 1; index < last; index++) {
-            borrow(index, 0).ifPresent(kept::add);
+            borrow(index).ifPresent(kept::add);
         }
         assertThat(kept).hasSizeBetween(last / 2, DirectReads.MEMORY_BYTES / SIZE);
         assertThat(log.directReads())
@@ -95,7 +98,8 @@ final class FirstReadersTest {
                         (long) kept.size() * (RecordHeader.BYTES + SIZE), last - 1 - kept.size(), 0));
 
         kept.get(0).close();
-        assertThat(borrow(last, 0)).isPresent();
+        assertThat(borrow(last - 1)).as("the cache has it by now").isEmpty();
+        assertThat(borrow(last)).isPresent();
     }
 
     @Test
@@ -108,7 +112,7 @@ final class FirstReadersTest {
             segment.write(was ^ 1);
         }
 
-        assertThat(borrow(1, 0)).isEmpty();
+        assertThat(borrow(1)).isEmpty();
         assertThatThrownBy(() -> log.group(GROUP).slice(1)).isInstanceOf(DamagedEntryException.class);
     }
 
@@ -116,12 +120,12 @@ final class FirstReadersTest {
     @Test
     void anEntryThatWasCutOffIsNotLent() throws IOException {
         append(1, 40);
-        borrow(1, 0).orElseThrow().close();
+        borrow(1).orElseThrow().close();
         try (RandomAccessFile segment = open(Segment.name(0))) {
             segment.setLength(WITHIN_THE_FIRST / 8192 * 8192);
         }
 
-        assertThat(borrow(1, WITHIN_THE_FIRST)).isEmpty();
+        assertThat(borrow(1)).isEmpty();
         assertThat(log.directReads()).isEqualTo(new DirectReadStats(RecordHeader.BYTES + SIZE, 0, 1));
     }
 
@@ -136,8 +140,8 @@ final class FirstReadersTest {
             sidecar.writeLong(sidecar.readLong());
         }
 
-        assertThat(borrow(inASegment, 0)).isEmpty();
-        assertThat(borrow(inASegment - 1, WITHIN_THE_FIRST)).isPresent();
+        assertThat(borrow(inASegment)).isEmpty();
+        assertThat(borrow(inASegment - 1)).isPresent();
     }
 
     @Test
@@ -172,8 +176,8 @@ final class FirstReadersTest {
         }
     }
 
-    private Optional<LentPayload> borrow(long index, int wantedFrom) {
-        return log.group(GROUP).borrow(index, wantedFrom);
+    private Optional<LentPayload> borrow(long index) {
+        return log.group(GROUP).borrow(index);
     }
 
     private RandomAccessFile open(String name) throws IOException {
