@@ -9,6 +9,7 @@ import org.HdrHistogram.Histogram;
  * What a reader that catches up costs producers. The producers' maximum is measured first; then they send at half of it, alone and
  * with the reader of another, full topic beside them. The turns are short and go A B B A, and each pair of them has a topic that is
  * deleted after it: so what the machine does meanwhile befalls both sides alike, and the disk need not keep what all turns wrote.
+ * The reader has a client of its own, as a consumer of Kafka always has.
  * Options: count= (stored messages), secs= and warmSecs= (of a turn), pairs=
  */
 final class Beside {
@@ -34,7 +35,7 @@ final class Beside {
         double most = most();
         int rate = (int) (most / 2);
         List<Pair> pairs = new ArrayList<>();
-        try (Rereader reader = new Rereader(driver, full, stored)) {
+        try (Driver readers = Bench.newDriver(); Rereader reader = new Rereader(readers, full, stored)) {
             Warm.until(() -> pair(rate, reader, true));
             reader.forget();
             for (int k = 0; k < Bench.i("pairs", 12); k++) pairs.add(pair(rate, reader, k % 2 == 0));
