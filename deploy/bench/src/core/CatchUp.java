@@ -13,7 +13,7 @@ import java.util.function.ToDoubleFunction;
 final class CatchUp {
     private static final int WARMING_READERS = 20;
 
-    private record Reader(double secondsPerMessage, double serverCpuSPerM) {}
+    private record Reader(double secondsPerMessage, double serverCpuSPerM, double compilingS) {}
 
     static void run(Driver d) throws Exception {
         int parts = Bench.i("parts", 8), size = Bench.i("size", 1024), count = Bench.i("count", 1_000_000);
@@ -58,7 +58,7 @@ final class CatchUp {
             double seconds = (System.nanoTime() - begin) / 1e9;
             long messages = Math.max(1, got.get());
             Bench.end(messages);
-            return new Reader(seconds / messages, (Double) Bench.res.get("serverCpuSPerM"));
+            return new Reader(seconds / messages, (Double) Bench.res.get("serverCpuSPerM"), (Double) Bench.res.get("compilingS"));
         }
     }
 
@@ -77,6 +77,7 @@ final class CatchUp {
     private static void report(String who, List<Reader> readers) {
         Bench.res.put(who + "PerS", 1 / readers.stream().mapToDouble(Reader::secondsPerMessage).average().orElseThrow());
         Bench.res.put(who + "CpuSPerM", readers.stream().mapToDouble(Reader::serverCpuSPerM).average().orElseThrow());
+        Bench.res.put(who + "CompilingS", readers.stream().mapToDouble(Reader::compilingS).average().orElseThrow());
     }
 
     private static double median(List<Reader> readers, ToDoubleFunction<Reader> figure) {
