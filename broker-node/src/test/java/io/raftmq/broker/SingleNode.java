@@ -89,10 +89,14 @@ final class SingleNode implements AutoCloseable {
 
     /** Reads again and again, until the log has nothing of it come past the page cache any more. */
     void pastThePageCacheAndThroughIt(Reading reading) throws Exception {
-        for (long before = -1; bytesReadPastThePageCache() > before; ) {
-            before = bytesReadPastThePageCache();
+        for (int reader = 0; reader < 100; reader++) {
+            long before = bytesReadPastThePageCache();
             reading.run();
+            if (bytesReadPastThePageCache() == before) {
+                return;
+            }
         }
+        throw new AssertionError("the page cache never gets what a hundred readers want");
     }
 
     interface Reading {

@@ -13,9 +13,11 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,16 +64,33 @@ final class DirectReadsTest {
     }
 
     @Test
-    void whatManyWantIsLeftToThePageCache() {
-        append(1, 2);
-        borrow(1).orElseThrow().close();
-        // Fewer, if the disk is slow.
-        for (int reader = 1; reader < ReadAdmission.MOST_READS; reader++) {
-            borrow(1).ifPresent(LentPayload::close);
-        }
+    void aQuickDiskIsAskedForSeveralReadersAndASlowOneForTheFirst() throws IOException {
+        append(1, 1);
+        log.close();
 
-        assertThat(borrow(1)).isEmpty();
-        assertThat(borrow(2)).isPresent();
+        assertThat(readersServedPastTheCache(Duration.ofMillis(1))).isEqualTo(ReadAdmission.MOST_READS);
+        assertThat(readersServedPastTheCache(Duration.ofSeconds(2))).isEqualTo(1);
+    }
+
+    /** Of many who want the same bytes, where time passes only while the disk reads. */
+    private int readersServedPastTheCache(Duration aRead) throws IOException {
+        var clock = new Object() {
+            LongSupplier bytesRead = () -> 0;
+        };
+        try (Disk disk = RealDisk.open(directory, true);
+                DiskFile file = disk.open(Segment.name(0))) {
+            Segment segment = new Segment(new SegmentHeader(0, 7, false), file, SIZE, SIZE);
+            DirectReads reads =
+                    new DirectReads(disk.block(), () -> clock.bytesRead.getAsLong() / SIZE * aRead.toNanos());
+            clock.bytesRead = () -> reads.stats().bytes();
+            int served = 0;
+            for (int reader = 0; reader < 2 * ReadAdmission.MOST_READS; reader++) {
+                try (LentPayload loan = reads.read(segment, 0, SIZE)) {
+                    served += loan == null ? 0 : 1;
+                }
+            }
+            return served;
+        }
     }
 
     @Test
