@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * while it has many. What waits in the producer is bounded; at the bound sends wait, or fail, as the options say.
  *
  * <p>Futures complete on the client's callback threads, in order for each partition; chain long work to them with an
- * executor of its own.
+ * executor of its own. A send may be stored before {@link #sendAsync(Message)} has returned: what is chained to its future
+ * then runs at once on the thread that chains it, as with any {@link CompletableFuture}.
  */
 public interface Producer extends AutoCloseable {
 

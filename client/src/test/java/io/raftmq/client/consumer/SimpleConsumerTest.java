@@ -180,6 +180,9 @@ class SimpleConsumerTest {
     @Test
     void whatIsReceivedMayBeSettledWhereItsFutureCompletes() throws Exception {
         send(3);
+        // Chained to a future that is complete, all that follows would run on this thread.
+        CompletableFuture<Void> chained = new CompletableFuture<>();
+        cluster.brokers.forEach(broker -> broker.next(ApiKey.RECEIVE, 1, new Fault.Hold(chained)));
         CompletableFuture<Void> settled = consumer.receiveAsync(1, LEASE, Duration.ofSeconds(30))
                 .thenAccept(first -> {
                     consumer.ack(consumer.changeInvisible(first.get(0), LEASE));
@@ -187,6 +190,7 @@ class SimpleConsumerTest {
                             consumer.receive(1, LEASE, Duration.ofSeconds(30)).get(0), LEASE);
                     consumer.close();
                 });
+        chained.complete(null);
         settled.get(30, TimeUnit.SECONDS);
         assertThat(topic.partitions.stream()
                         .flatMap(partition -> partition.groups.values().stream())

@@ -11,11 +11,14 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.fake.FakeCluster;
+import io.raftmq.client.fake.Fault;
+import io.raftmq.client.wire.ApiKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +44,21 @@ class CallbackThreadTest {
         }
     }
 
+    /**
+     * Sends to partition 0, and has the work done where that send's future completes. The answer is held back until the
+     * work is chained: chained to a future that is complete, it would run on the test's own thread.
+     */
+    private <T> CompletableFuture<T> onTheCallbackThread(Producer producer, Supplier<T> work) {
+        CompletableFuture<Void> chained = new CompletableFuture<>();
+        cluster.broker(1).next(ApiKey.PRODUCE, 1, new Fault.Hold(chained));
+        CompletableFuture<SendReceipt> first = producer.sendAsync(message(0, "first"));
+        Await.until("it has arrived", () -> cluster.count(ApiKey.PRODUCE) == 1);
+        assertThat(first).isNotDone();
+        CompletableFuture<T> done = first.thenApply(receipt -> work.get());
+        chained.complete(null);
+        return done;
+    }
+
     @Test
     void aFlushWaitsForTheSendsThatAreAnsweredAndNotYetTold() throws InterruptedException {
         FakeCluster.Topic topic = cluster.createTopic("t", 2);
@@ -48,9 +66,10 @@ class CallbackThreadTest {
         CountDownLatch busy = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         // There is one thread that tells.
-        var unused = producer.sendAsync(message(0, "first")).thenRun(() -> {
+        var unused = onTheCallbackThread(producer, () -> {
             busy.countDown();
             awaitQuietly(release);
+            return true;
         });
         busy.await();
         CompletableFuture<SendReceipt> late = producer.sendAsync(message(1, "late"));
@@ -73,8 +92,7 @@ class CallbackThreadTest {
     void aSendMayBeWaitedForWhereTheFutureOfAnotherCompletes() throws Exception {
         cluster.createTopic("t", 1);
         Producer producer = client.producer();
-        SendReceipt last = producer.sendAsync(message(0, "first"))
-                .thenApply(receipt -> {
+        SendReceipt last = onTheCallbackThread(producer, () -> {
                     // It shares a batch with some of these, whose futures complete on this thread.
                     var unused = sendNumbers(producer, 1_000);
                     return producer.send(message(0, "last"));
@@ -87,8 +105,7 @@ class CallbackThreadTest {
     void aFlushWhereAFutureCompletesWaitsUntilAllIsStored() throws Exception {
         FakeCluster.Topic topic = cluster.createTopic("t", 1);
         Producer producer = client.producer();
-        int stored = producer.sendAsync(message(0, "first"))
-                .thenApply(receipt -> {
+        int stored = onTheCallbackThread(producer, () -> {
                     var unused = sendNumbers(producer, 1_000);
                     producer.flush();
                     return topic.partition(0).bodies().size();

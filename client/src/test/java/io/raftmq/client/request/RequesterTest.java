@@ -19,6 +19,7 @@ import io.raftmq.client.fake.FakeCluster;
 import io.raftmq.client.fake.Fault;
 import io.raftmq.client.wire.ApiKey;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -55,13 +56,12 @@ class RequesterTest {
                 .startFrom(StartFrom.earliest())
                 .build();
         PushConsumer consumer = client.pushConsumer(options, replier.listener(MessageView::body));
-        consumer.start();
-        String last = requester
+        CompletableFuture<String> last = requester
                 .requestAsync(question("first"), PATIENCE)
                 .thenApply(reply -> requester.request(question("after " + reply.bodyAsString()), PATIENCE))
-                .thenApply(MessageView::bodyAsString)
-                .get(30, TimeUnit.SECONDS);
-        assertThat(last).isEqualTo("after first");
+                .thenApply(MessageView::bodyAsString);
+        consumer.start(); // only now: chained to a future that is complete, the second request would run on this thread
+        assertThat(last.get(30, TimeUnit.SECONDS)).isEqualTo("after first");
     }
 
     @Test
