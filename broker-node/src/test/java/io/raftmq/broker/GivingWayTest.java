@@ -11,10 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Old messages are held back while others send, and come all the same, whether their reader would wait for news or not. */
 class GivingWayTest {
+    private static final Map<String, String> ALWAYS_TOO_BUSY = Map.of("catch-up.cpu.percent", "1");
+
     @Test
     void heldBackMessagesCome(@TempDir Path dir) throws Exception {
-        Map<String, String> alwaysTooBusy = Map.of("catch-up.cpu.percent", "1");
-        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, alwaysTooBusy))) {
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
             long old = node.createTopic("old");
             long busy = node.createTopic("busy");
             byte[] body = new byte[64 << 10];
@@ -27,6 +28,24 @@ class GivingWayTest {
                     return heldBack(node) > before;
                 });
             }
+        }
+    }
+
+    @Test
+    void whoIsHeldBackGetsLessThanItAskedFor(@TempDir Path dir) throws Exception {
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
+            long old = node.createTopic("old");
+            long busy = node.createTopic("busy");
+            for (int i = 0; i < 12; i++) {
+                node.produce(old, new byte[256 << 10]);
+            }
+            Nodes.await("an answer was held back and shortened", () -> {
+                double before = heldBack(node);
+                node.produce(busy, new byte[1]);
+                int batches = SingleNode.bodies(node.fetch(old, 0, 4 << 20)).size();
+                assertThat(batches).isBetween(heldBack(node) > before ? 1 : 12, 12);
+                return batches < 12;
+            });
         }
     }
 

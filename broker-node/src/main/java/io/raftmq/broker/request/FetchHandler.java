@@ -4,6 +4,7 @@ import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.QueueEntry;
+import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Poll;
@@ -65,6 +66,7 @@ final class FetchHandler implements ApiHandler {
         private final FetchRequest request;
         private long deadlineNanos;
         private boolean pauses;
+        private int mostBatches = Waits.MAX_BATCHES;
         /** Up to here the queue was looked at while waiting; what lies before it is counted and not looked at again. */
         private long lookedTo;
 
@@ -125,10 +127,7 @@ final class FetchHandler implements ApiHandler {
                 return Attempt.WAITING;
             }
             List<QueueEntry> batches = lookedTo == request.getOffset() ? fresh : scan(machine, request.getOffset());
-            long pause = last ? 0 : flow.pauseNanos(leader, batches);
-            if (pause > 0) {
-                pauses = true;
-                deadlineNanos = monotonicNanos.getAsLong() + pause;
+            if (!last && beginsPause(flow.pause(leader, batches))) {
                 return Attempt.WAITING;
             }
             long messages = batches.stream().mapToLong(QueueEntry::count).sum();
@@ -144,10 +143,19 @@ final class FetchHandler implements ApiHandler {
             return Attempt.ANSWERED;
         }
 
+        private boolean beginsPause(Pause pause) {
+            if (pause.nanos() > 0) {
+                pauses = true;
+                deadlineNanos = monotonicNanos.getAsLong() + pause.nanos();
+                mostBatches = pause.batches();
+            }
+            return pauses;
+        }
+
         private List<QueueEntry> scan(PartitionMachine machine, long from) {
             return from == machine.endOffset()
                     ? List.of()
-                    : machine.messages().scan(from, Waits.bytes(request.getMaxBytes()), Waits.MAX_BATCHES);
+                    : machine.messages().scan(from, Waits.bytes(request.getMaxBytes()), mostBatches);
         }
 
         /** Counts what came since the last look; whether the reader would rather wait than have all this. */

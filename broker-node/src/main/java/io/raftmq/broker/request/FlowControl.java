@@ -5,6 +5,7 @@ import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.broker.quota.CatchUpPace;
 import io.raftmq.broker.quota.LeaderShares;
+import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.quota.Quotas.Drawers;
 import io.raftmq.broker.runtime.BrokerCounters;
@@ -62,16 +63,20 @@ final class FlowControl {
         }
     }
 
-    /** For how long these messages are held back before they are handed out, nanoseconds; 0 = not at all. */
-    long pauseNanos(LeaderContext leader, List<QueueEntry> batches) {
+    /** For how long the reader of these batches is held back, and how many of them it gets then. */
+    Pause pause(LeaderContext leader, List<QueueEntry> batches) {
         if (batches.isEmpty() || leader.nowMs() - batches.get(0).storeTimeMs() < OLD_MS) {
-            return 0;
+            return new Pause(0, batches.size());
         }
+        Pause pause = Pause.before(batches.size(), first -> pauseNanos(leader, batches.subList(0, first)));
+        counters.heldBack(pause.nanos());
+        return pause;
+    }
+
+    private long pauseNanos(LeaderContext leader, List<QueueEntry> batches) {
         int messages = batches.stream().mapToInt(QueueEntry::count).sum();
         long bytes = batches.stream().mapToLong(QueueEntry::length).sum();
-        long pause = pace.pauseNanos(messages, bytes, leader.arrivingPerSecond());
-        counters.heldBack(pause);
-        return pause;
+        return pace.pauseNanos(messages, bytes, leader.arrivingPerSecond());
     }
 
     private Drawers drawers(Call call, long topicUid, @Nullable String group) {
