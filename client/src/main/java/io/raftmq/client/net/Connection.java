@@ -3,6 +3,7 @@ package io.raftmq.client.net;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -55,6 +56,8 @@ final class Connection {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    /** Netty would read 64 KiB at most, and the answer to a reader who is behind has mebibytes. */
+    private static final int LONGEST_READ = 256 << 10;
 
     private final Endpoint endpoint;
     private final ClientOptions options;
@@ -191,6 +194,7 @@ final class Connection {
         ChannelFuture dialled = threads.dialling(loop)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, LONGEST_READ))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         options.connectTimeout().toMillis())
                 .handler(new ConnectionPipeline(this, pipeline -> tls.guard(pipeline, endpoint, threads::decode)))
