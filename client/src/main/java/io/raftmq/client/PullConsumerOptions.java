@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param offsetReset default earliest
  * @param filter which messages of the assigned partitions are wanted; default all
  * @param maxPollMessages that one poll returns; default 1,000
- * @param fetchBytes that one request asks for; default 1 MiB
+ * @param fetchBytes that one request asks for at most; default 2 MiB. A consumer of many partitions asks for less: they
+ *     share 16 MiB, down to 1 MiB each
  * @param prefetchBytes per partition, read ahead and not yet polled; default 4 MiB
  * @param interceptors see each message; default none
  */
@@ -52,7 +53,7 @@ public record PullConsumerOptions(
         private OffsetReset offsetReset = OffsetReset.EARLIEST;
         private Filter filter = Filter.all();
         private int maxPollMessages = 1_000;
-        private int fetchBytes = 1 << 20;
+        private int fetchBytes = 2 << 20;
         private long prefetchBytes = 4 << 20;
         private final List<ConsumerInterceptor> interceptors = new ArrayList<>();
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     consumer leaves the group, so that others get its partitions, and joins again with the next poll; that is logged. Of no
  *     meaning for broadcast groups, whose members have nothing that others wait for
  * @param maxPollMessages that one poll returns; default 1,000
- * @param fetchBytes that one request asks for; default 1 MiB
+ * @param fetchBytes that one request asks for at most; default 2 MiB. A consumer of many partitions asks for less: they
+ *     share 16 MiB, down to 1 MiB each
  * @param prefetchBytes per partition, read ahead and not yet polled; default 4 MiB
  * @param interceptors see each message; default none
  */
@@ -72,7 +73,7 @@ public record StreamConsumerOptions(
         private Duration autoCommit = Duration.ofSeconds(5);
         private Duration maxPollInterval = Duration.ofMinutes(15);
         private int maxPollMessages = 1_000;
-        private int fetchBytes = 1 << 20;
+        private int fetchBytes = 2 << 20;
         private long prefetchBytes = 4 << 20;
         private final List<ConsumerInterceptor> interceptors = new ArrayList<>();
 

@@ -34,6 +34,7 @@ public final class FetchingPullConsumer implements PullConsumer {
     private static final Duration ROUTE_WAIT = Duration.ofSeconds(30);
 
     private final PullConsumerOptions options;
+    private final ReadAhead readAhead;
     private final ConsumerParts parts;
     private final LeaderCalls leaders;
     private final RouteSearch search;
@@ -51,6 +52,7 @@ public final class FetchingPullConsumer implements PullConsumer {
     public FetchingPullConsumer(
             PullConsumerOptions options, ConsumerParts parts, OffsetCalls offsets, Runnable onClose) {
         this.options = options;
+        this.readAhead = new ReadAhead(options.fetchBytes(), options.prefetchBytes());
         this.parts = parts;
         this.leaders = parts.leaders();
         this.search = new RouteSearch(parts.routes(), parts.threads());
@@ -74,8 +76,7 @@ public final class FetchingPullConsumer implements PullConsumer {
                     key -> new PartitionReader(
                             key,
                             PartitionReader.ANY_TOPIC,
-                            options.fetchBytes(),
-                            options.prefetchBytes(),
+                            readAhead,
                             options.filter().text(),
                             leaders,
                             null,

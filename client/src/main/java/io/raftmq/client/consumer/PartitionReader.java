@@ -41,8 +41,7 @@ final class PartitionReader {
     private final TopicPartition partition;
     private final long onlyTopic;
     private final ConsumedTopic consumed;
-    private final int fetchBytes;
-    private final long prefetchBytes;
+    private final ReadAhead readAhead;
     private final String filter;
     private final LeaderCalls leaders;
     private final @Nullable ReadFence fence;
@@ -75,8 +74,7 @@ final class PartitionReader {
     PartitionReader(
             TopicPartition partition,
             long onlyTopic,
-            int fetchBytes,
-            long prefetchBytes,
+            ReadAhead readAhead,
             String filter,
             LeaderCalls leaders,
             @Nullable ReadFence fence,
@@ -86,11 +84,11 @@ final class PartitionReader {
         this.onlyTopic = onlyTopic;
         this.topicUid = onlyTopic;
         this.consumed = ConsumedTopic.of(partition.topic());
-        this.fetchBytes = fetchBytes;
-        this.prefetchBytes = prefetchBytes;
+        this.readAhead = readAhead;
         this.filter = filter;
         this.leaders = leaders;
         this.onChange = onChange;
+        readAhead.partitionCame();
     }
 
     TopicPartition partition() {
@@ -123,12 +121,15 @@ final class PartitionReader {
     }
 
     synchronized void close() {
-        closed = true;
+        if (!closed) {
+            closed = true;
+            readAhead.partitionLeft();
+        }
         seek(-1);
     }
 
     private void fetchMore() {
-        if (closed || fetching || fetchOffset < 0 || failure != null || bytesAhead >= prefetchBytes) {
+        if (closed || fetching || fetchOffset < 0 || failure != null || readAhead.isFull(bytesAhead)) {
             return;
         }
         fetching = true;
@@ -136,7 +137,7 @@ final class PartitionReader {
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setPartition(partition.partition())
                 .setOffset(fetchOffset)
-                .setMaxBytes(fetchBytes)
+                .setMaxBytes(readAhead.requestBytes())
                 .setMinBytes(1)
                 .setFilter(filter)
                 .setDeadLettersOf(consumed.deadLettersOf())

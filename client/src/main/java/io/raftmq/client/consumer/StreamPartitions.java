@@ -33,6 +33,7 @@ final class StreamPartitions {
     private static final Duration LAST_COMMIT_WAIT = Duration.ofSeconds(5);
 
     private final StreamConsumerOptions options;
+    private final ReadAhead readAhead;
     private final AssignmentListener listener;
     private final Ownership ownership;
     private final PlaceCalls calls;
@@ -58,6 +59,7 @@ final class StreamPartitions {
             ObjLongConsumer<TopicPartition> onCommit,
             Runnable onChange) {
         this.options = options;
+        this.readAhead = new ReadAhead(options.fetchBytes(), options.prefetchBytes());
         this.listener = listener;
         this.ownership = ownership;
         this.calls = calls;
@@ -143,8 +145,7 @@ final class StreamPartitions {
         PartitionReader reader = new PartitionReader(
                 place.partition(),
                 place.topicUid(),
-                options.fetchBytes(),
-                options.prefetchBytes(),
+                readAhead,
                 options.subscriptions().getOrDefault(place.partition().topic(), ""),
                 leaders,
                 calls.fence(place),

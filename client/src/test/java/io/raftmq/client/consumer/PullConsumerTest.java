@@ -19,10 +19,12 @@ import io.raftmq.client.fake.FakePartition;
 import io.raftmq.client.fake.Fault;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.FetchRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,39 @@ class PullConsumerTest {
             messages.forEach(message -> bodies.add(message.bodyAsString()));
         }
         return bodies;
+    }
+
+    @Test
+    void manyPartitionsShareWhatIsAskedForAndTheLastOneHasItBack() throws Exception {
+        cluster.createTopic("wide", 40);
+        PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults());
+        assertThat(askedFor(consumer, 8)).isEqualTo(2 << 20);
+        assertThat(askedFor(consumer, 10)).isEqualTo((16 << 20) / 10);
+        assertThat(askedFor(consumer, 32)).isEqualTo(1 << 20);
+        assertThat(askedFor(consumer, 1)).isEqualTo(2 << 20);
+        PullConsumerOptions little =
+                PullConsumerOptions.builder().fetchBytes(100).build();
+        assertThat(askedFor(client.pullConsumer(little), 40)).isEqualTo(100);
+    }
+
+    /** The bytes that it asks of the first of so many partitions. Their number is the offset, which tells its request from earlier ones. */
+    private int askedFor(PullConsumer consumer, int partitions) throws Exception {
+        List<TopicPartition> assigned = IntStream.range(0, partitions)
+                .mapToObj(number -> new TopicPartition("wide", number))
+                .toList();
+        CompletableFuture<Integer> asked = new CompletableFuture<>();
+        cluster.broker(1).script(frame -> {
+            if (frame.api() == ApiKey.FETCH) {
+                FetchRequest request = frame.header(FetchRequest.parser());
+                if (request.getOffset() == partitions) {
+                    asked.complete(request.getMaxBytes());
+                }
+            }
+            return null;
+        });
+        consumer.assign(assigned);
+        consumer.seek(assigned.get(0), partitions);
+        return asked.get();
     }
 
     @Test
