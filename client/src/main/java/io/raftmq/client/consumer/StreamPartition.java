@@ -147,8 +147,9 @@ final class StreamPartition {
 
     /** The group's offset was reset, or what was read is lost: reads on from there. */
     synchronized void moved() {
-        stopReading();
-        if (!over) {
+        // Without a reader it is over, or is being taken already: a commit and a fetch may both tell of one reset.
+        if (reader != null) {
+            stopReading();
             LOG.info("{}: reading on from where the group stands", partition);
             take();
         }
