@@ -65,7 +65,8 @@ public interface PullConsumer extends AutoCloseable {
      * Commits the given offsets: of each partition, the next one to read.
      *
      * @throws IllegalStateException if the consumer has no group
-     * @throws RaftMqException what kept one of them from being committed
+     * @throws RaftMqException what kept one of them from being committed; UNKNOWN_TOPIC if the topic that was polled has been deleted,
+     *     even if another one has its name now: the next polls read that one from its beginning
      */
     void commit(Map<TopicPartition, Long> offsets);
 

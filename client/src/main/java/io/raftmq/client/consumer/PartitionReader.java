@@ -106,8 +106,12 @@ final class PartitionReader {
     }
 
     synchronized void seek(long offset) {
-        generation++;
         topicUid = onlyTopic;
+        readFrom(offset);
+    }
+
+    private void readFrom(long offset) {
+        generation++;
         position = offset;
         fetchOffset = offset;
         fetched.clear();
@@ -175,11 +179,6 @@ final class PartitionReader {
         if (mine != generation) {
             return;
         }
-        if (onlyTopic == ANY_TOPIC && thrown.code() == FailureCode.FENCED) {
-            LOG.warn("{}: the topic was deleted and made anew, which is read from its beginning", partition);
-            seek(0);
-            return;
-        }
         fetching = false;
         failure = thrown;
     }
@@ -215,6 +214,11 @@ final class PartitionReader {
      * @throws RequestException what keeps it from reading on; the next call tries again
      */
     synchronized void poll(List<MessageView> out, int max) {
+        // Here and not when it is heard: who commits between two polls means the topic that the first one read.
+        if (failure != null && failure.code() == FailureCode.FENCED && onlyTopic == ANY_TOPIC) {
+            LOG.warn("{}: the topic was deleted and made anew, which is read from its beginning", partition);
+            seek(0);
+        }
         if (failure != null && isPlaceLost(failure)) {
             throw failure;
         }
@@ -271,7 +275,7 @@ final class PartitionReader {
     private void damaged(BatchRef ref, MalformedException e) {
         boolean again = damagedOnce;
         LOG.warn("{}: the batch at offset {} came damaged: {}", partition, ref.getBaseOffset(), e.getMessage());
-        seek(position);
+        readFrom(position);
         damagedOnce = true;
         if (again) {
             failure = RequestException.local(

@@ -102,11 +102,9 @@ class LaggingNodeTest {
             cluster.deleteTopic("t");
             cluster.createTopic("t", 1);
             send(10);
-            try {
-                consumer.commit();
-            } catch (RaftMqException e) { // unless it heard of the next topic before, and begins there
-                assertThat(e.code()).isEqualTo(FailureCode.UNKNOWN_TOPIC);
-            }
+            assertThatThrownBy(consumer::commit)
+                    .isInstanceOfSatisfying(
+                            RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.UNKNOWN_TOPIC));
             assertThat(consumer.committed(PARTITION).orElse(0)).isZero();
         }
     }
