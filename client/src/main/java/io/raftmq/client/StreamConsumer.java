@@ -43,7 +43,8 @@ public interface StreamConsumer extends AutoCloseable {
     void commit();
 
     /**
-     * Commits the given offsets: of each partition, the next one to read.
+     * Commits the given offsets: of each partition, the next one to read. After a reset of the group's offset, a partition's are
+     * left out until a poll has returned messages of it, or {@link #seek} has been called for it: they are of before the reset.
      *
      * @throws IllegalStateException if one of the partitions is not owned
      * @throws RaftMqException as for {@link #commit()}

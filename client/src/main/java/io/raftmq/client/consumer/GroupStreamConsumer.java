@@ -35,8 +35,8 @@ public final class GroupStreamConsumer implements StreamConsumer {
     /** Who works on what it polled last, until it polls again. */
     private @Nullable Thread working;
 
-    /** Up to where it was done with everything when the last poll began. */
-    private final Map<TopicPartition, Long> doneBefore = new HashMap<>();
+    /** Up to where it was done with everything when the last poll began. By reader, since a reset brings another. */
+    private final Map<PartitionReader, Long> doneBefore = new HashMap<>();
 
     private boolean abandoned;
     private volatile boolean closed;
@@ -84,7 +84,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
 
     /** What was polled is done with when the next poll begins, or when the thread that polled it closes the consumer. */
     private long done(PartitionReader reader) {
-        return abandoned ? doneBefore.getOrDefault(reader.partition(), -1L) : reader.position();
+        return abandoned ? doneBefore.getOrDefault(reader, -1L) : reader.position();
     }
 
     /** What this consumer has is wanted by others, who cannot know that nobody is at work on it. */
@@ -105,7 +105,9 @@ public final class GroupStreamConsumer implements StreamConsumer {
         doneBefore.clear();
         for (StreamPartition partition : all) {
             PartitionReader reader = partition.reader();
-            doneBefore.put(partition.partition(), reader == null ? -1 : reader.position());
+            if (reader != null) {
+                doneBefore.put(reader, reader.position());
+            }
         }
         turn++;
         for (int i = 0; i < all.size() && out.size() < options.maxPollMessages(); i++) {
@@ -121,7 +123,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
     @Override
     public synchronized void commit(Map<TopicPartition, Long> positions) {
         List<CompletableFuture<?>> commits = new ArrayList<>();
-        positions.forEach((partition, offset) -> commits.add(owned(partition).commit(offset)));
+        positions.forEach((partition, offset) -> commits.add(owned(partition).commitNamed(offset)));
         await(commits);
     }
 
@@ -160,9 +162,11 @@ public final class GroupStreamConsumer implements StreamConsumer {
         if (offset < 0) {
             throw new IllegalArgumentException("an offset is not negative, unlike " + offset);
         }
-        PartitionReader reader = owned(partition).reader();
+        StreamPartition owned = owned(partition);
+        PartitionReader reader = owned.reader();
         if (reader != null) {
             reader.seek(offset);
+            owned.used(reader);
         }
     }
 

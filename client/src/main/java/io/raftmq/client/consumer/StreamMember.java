@@ -139,7 +139,11 @@ final class StreamMember {
             return;
         }
         try {
+            int before = out.size();
             reader.poll(out, max);
+            if (out.size() > before) {
+                partition.used(reader);
+            }
         } catch (RequestException e) {
             failed(partition, reader, e, out);
         }

@@ -42,6 +42,9 @@ final class StreamPartition {
     private final CommitAge age;
     private @Nullable Place place;
     private @Nullable PartitionReader reader;
+    /** From which the application has its offsets. After a reset that is still the old one, until it has had something of the new. */
+    private @Nullable PartitionReader known;
+
     private CompletableFuture<?> lastCommit = CompletableFuture.completedFuture(null);
     private long committed = -1;
     /** What the last commit asks for. */
@@ -99,6 +102,7 @@ final class StreamPartition {
         asked = -1;
         age.found();
         reader = readers.apply(found);
+        known = known == null ? reader : known;
         onChange.run();
     }
 
@@ -145,6 +149,11 @@ final class StreamPartition {
         return reader;
     }
 
+    /** The application has polled messages of that reader, or has set its position. */
+    synchronized void used(PartitionReader by) {
+        known = by;
+    }
+
     /** The group's offset was reset, or what was read is lost: reads on from there. */
     synchronized void moved() {
         // Without a reader it is over, or is being taken already: a commit and a fetch may both tell of one reset.
@@ -181,11 +190,16 @@ final class StreamPartition {
         return lastCommit.isDone() && !lastCommit.isCompletedExceptionally();
     }
 
+    /** Commits an offset that the application names, unless it has that from before a reset. */
+    synchronized CompletableFuture<?> commitNamed(long offset) {
+        return known == reader ? commit(offset) : lastCommit;
+    }
+
     /**
      * Commits an offset. Fails with FENCED if the partition is another's; an offset of before a reset is dropped, and the
      * partition read from where it was reset to.
      */
-    synchronized CompletableFuture<?> commit(long offset) {
+    private CompletableFuture<?> commit(long offset) {
         Place mine = place;
         boolean same = lastCommit.isDone() ? offset == committed && isSettled() && !age.isOld() : offset == asked;
         if (mine == null || same) {
