@@ -85,7 +85,7 @@ final class LeadAgain {
         }
         current.onItsWay = true;
         try {
-            node.apply(new Task(ByteBuffer.allocate(0), current, current.term));
+            Tasks.apply(node, new Task(ByteBuffer.allocate(0), current, current.term));
         } catch (IllegalStateException e) {
             LOG.info("{}: does not lead on, the replica is being stopped: {}", group, e.getMessage());
             marker = null;

@@ -35,7 +35,7 @@ final class Proposals {
         } else {
             PendingProposal pending = new PendingProposal(proposal, budget, bytes);
             try {
-                node.apply(new Task(payload, pending, expectedTerm));
+                Tasks.apply(node, new Task(payload, pending, expectedTerm));
             } catch (IllegalStateException e) {
                 pending.lost("the replica is being stopped");
             }
