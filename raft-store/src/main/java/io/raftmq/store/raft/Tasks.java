@@ -16,8 +16,8 @@ final class Tasks {
         try {
             node.apply(task);
         } catch (NullPointerException e) {
-            // Once it is down, JRaft 1.4.1 forgets its ring, and that it was shut down. To ask before would leave a
-            // gap.
+            // Once it is down, JRaft 1.4.1 forgets its ring, and that it was shut down.
+            // To ask before would leave a gap.
             throw node.getNodeState().isActive() ? e : new IllegalStateException("the node is down", e);
         }
     }
