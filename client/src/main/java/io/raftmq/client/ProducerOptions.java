@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param bufferMessages the same, messages; default 65,536
  * @param failWhenFull true: an asynchronous send at the bound fails at once with {@link FailureCode#BUFFER_FULL} instead
  *     of waiting; default false
- * @param maxBatchBytes a batch's messages, before compression; default 512 KiB. Twice that carries 4 to 8 %
- *     more messages a second, but a consumer of a shared group is sent the whole batch for whatever few of them it takes
+ * @param maxBatchBytes a batch's messages, before compression; default 512 KiB. A batch that may leave does so at
+ *     500 KiB whatever this says. A consumer of a shared group is sent a whole batch, however few of its messages it takes
  * @param maxMessageBytes a message above this is refused before it is sent; default 4 MiB
  * @param maxInFlight batches on the way per partition; default 5; one if it is not idempotent, since nothing else keeps their
  *     order then
