@@ -1,11 +1,12 @@
 package io.raftmq.client.wire;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
  * The head of a record batch, as its producer built it, big-endian. Brokers read this much, and the traits if there are any: the
- * messages behind are opaque to them, and the whole is stored and served byte for byte.
+ * whole is stored byte for byte, and served so unless a {@link BatchExcerpt} will do.
  *
  * <pre>
  * offset size field
@@ -121,6 +122,16 @@ public record BatchHeader(
                 buffer.getLong(at + 48));
         header.check();
         return header;
+    }
+
+    /** Writes into the head what a batch holds; it ends at the buffer's writer index. */
+    static void writeShape(ByteBuf batch, int codec, int attributes, int count, int uncompressedSize) {
+        batch.setInt(0, batch.writerIndex() - 4);
+        batch.setByte(8, VERSION);
+        batch.setByte(9, codec);
+        batch.setShort(10, attributes);
+        batch.setInt(32, count);
+        batch.setInt(36, uncompressedSize);
     }
 
     private void check() {

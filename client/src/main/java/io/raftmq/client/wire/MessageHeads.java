@@ -1,5 +1,6 @@
 package io.raftmq.client.wire;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ public final class MessageHeads {
     private int left;
     private int next;
     private int begin;
+    private int contentFrom;
     private int fieldsFrom;
     private int fieldsTo;
 
@@ -48,7 +50,8 @@ public final class MessageHeads {
         section.position(next);
         begin = next;
         int length = Varint.readLength(section);
-        fieldsTo = section.position() + length;
+        contentFrom = section.position();
+        fieldsTo = contentFrom + length;
         next = fieldsTo;
         Varint.read(section); // attributes
         Varint.read(section); // born time
@@ -97,6 +100,33 @@ public final class MessageHeads {
             length = find(FieldTag.PROPERTY, end);
         }
         return null;
+    }
+
+    /** What the message's own field says of its born host, as bytes; null if it has no such field. */
+    @Nullable
+    ByteBuffer bornHost() {
+        ByteBuffer last = null;
+        int length = find(FieldTag.BORN_HOST, fieldsFrom);
+        while (length >= 0) {
+            last = section.slice(section.position(), length);
+            length = find(FieldTag.BORN_HOST, section.position() + length);
+        }
+        return last;
+    }
+
+    /** @param bornHost of {@link #bornHost}, to stand before the message's fields, so that one of its own still counts; null: none */
+    void copyTo(ByteBuf out, @Nullable ByteBuffer bornHost) {
+        if (bornHost == null) {
+            out.writeBytes(section.slice(begin, size()));
+            return;
+        }
+        int length = bornHost.remaining();
+        Varint.write(out, fieldsTo - contentFrom + 1 + Varint.size(length) + length);
+        out.writeBytes(section.slice(contentFrom, fieldsFrom - contentFrom));
+        out.writeByte(FieldTag.BORN_HOST);
+        Varint.write(out, length);
+        out.writeBytes(bornHost.duplicate());
+        out.writeBytes(section.slice(fieldsFrom, fieldsTo - fieldsFrom));
     }
 
     private boolean isNext(String ascii) {

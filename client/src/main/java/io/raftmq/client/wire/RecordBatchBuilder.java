@@ -213,12 +213,7 @@ public final class RecordBatchBuilder {
         if (batch != buffer) {
             release();
         }
-        batch.setInt(0, batch.writerIndex() - 4);
-        batch.setByte(8, BatchHeader.VERSION);
-        batch.setByte(9, applied);
-        batch.setShort(10, attributes);
-        batch.setInt(32, count);
-        batch.setInt(36, sectionBytes);
+        BatchHeader.writeShape(batch, applied, attributes, count, sectionBytes);
         batch.setLong(40, firstBornMs);
         batch.setLong(48, maxBornMs);
         return batch;

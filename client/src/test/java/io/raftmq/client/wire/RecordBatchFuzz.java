@@ -5,8 +5,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -87,6 +90,28 @@ public final class RecordBatchFuzz {
                 heads.property("region");
             }
         });
+        read(() -> excerptOfTheLast(ByteBuffer.wrap(batch)));
+    }
+
+    /** Of a batch that consumers can read, they read the same in an excerpt. */
+    private static void excerptOfTheLast(ByteBuffer batch) {
+        int last = BatchHeader.read(batch, 0).count() - 1;
+        BitSet slots = new BitSet();
+        slots.set(last);
+        ByteBuf excerpt = BatchExcerpt.of(batch, slots, UnpooledByteBufAllocator.DEFAULT);
+        if (excerpt == null) {
+            return;
+        }
+        byte[] bytes = ByteBufUtil.getBytes(excerpt);
+        excerpt.release();
+        if (bytes.length >= batch.remaining()) {
+            throw new AssertionError("an excerpt is known by being shorter");
+        }
+        MessageRecord whole = RecordBatch.read(batch).messages().get(last);
+        MessageRecord cut = RecordBatch.read(ByteBuffer.wrap(bytes)).messages().get(0);
+        if (!Arrays.equals(whole.body(), cut.body()) || !Objects.equals(whole.bornHost(), cut.bornHost())) {
+            throw new AssertionError("the excerpt has another message");
+        }
     }
 
     private static void read(Runnable reading) {

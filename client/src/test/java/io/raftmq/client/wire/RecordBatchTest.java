@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordBatchTest {
     private static final byte[] NOTHING = new byte[0];
 
-    private static byte[] batch(List<MessageRecord> messages, int codec) {
+    static byte[] batch(List<MessageRecord> messages, int codec) {
         RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
         int expected = 0;
         int hosts = 0;
@@ -40,7 +40,7 @@ class RecordBatchTest {
         return bytes;
     }
 
-    private static List<MessageRecord> randomMessages(Random random) {
+    static List<MessageRecord> randomMessages(Random random) {
         List<MessageRecord> messages = new ArrayList<>();
         int count = 1 + random.nextInt(50);
         BatchKind kind = BatchKind.values()[random.nextInt(3)];
