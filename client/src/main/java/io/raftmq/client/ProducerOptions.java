@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param failWhenFull true: an asynchronous send at the bound fails at once with {@link FailureCode#BUFFER_FULL} instead
  *     of waiting; default false
  * @param maxBatchBytes a batch's messages, before compression; default 512 KiB. A batch that may leave does so at
- *     500 KiB whatever this says. A consumer of a shared group is sent a whole batch, however few of its messages it takes
+ *     500 KiB whatever this says. A compressed one is sent whole to a consumer, however few of its messages that takes
  * @param maxMessageBytes a message above this is refused before it is sent; default 4 MiB
  * @param maxInFlight batches on the way per partition; default 5; one if it is not idempotent, since nothing else keeps their
  *     order then

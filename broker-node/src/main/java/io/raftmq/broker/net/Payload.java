@@ -24,9 +24,18 @@ public record Payload(List<ReferenceCounted> parts, long length) {
     public static Payload of(List<ReferenceCounted> parts) {
         long length = 0;
         for (ReferenceCounted part : parts) {
-            length += part instanceof FileRegion region ? region.count() : ((ByteBuf) part).readableBytes();
+            length += bytes(part);
         }
         return new Payload(parts, length);
+    }
+
+    /** Bytes of one part, counted from 0. */
+    public long lengthOf(int part) {
+        return bytes(parts.get(part));
+    }
+
+    private static long bytes(ReferenceCounted part) {
+        return part instanceof FileRegion region ? region.count() : ((ByteBuf) part).readableBytes();
     }
 
     /** Lets go of every part. */

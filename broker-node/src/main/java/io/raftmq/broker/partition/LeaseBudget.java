@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * How much one receive may still take. Batches are sent whole, so a batch counts its bytes once, however many of its
+ * How much one receive may still take. A batch is read whole and may be sent so: it counts its bytes once, however many of its
  * messages are leased; the first batch is taken whatever its size.
  */
 final class LeaseBudget {

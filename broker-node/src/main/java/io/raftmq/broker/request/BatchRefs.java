@@ -1,8 +1,11 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.net.Payload;
+import io.raftmq.broker.partition.Portion;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.proto.BatchRef;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,30 @@ final class BatchRefs {
                     .setFirstSlot(batch.firstSlot())
                     .setSameAs(earlier == null ? 0 : earlier)
                     .build());
+        }
+        return refs;
+    }
+
+    /** @param payload has a part for each portion: its batch, or, if it is shorter than that, an excerpt of just its messages */
+    static List<BatchRef> of(List<Portion> portions, Payload payload) {
+        List<BatchRef> refs = new ArrayList<>();
+        for (int i = 0; i < portions.size(); i++) {
+            Portion portion = portions.get(i);
+            int length = Math.toIntExact(payload.lengthOf(i));
+            BitSet excerpt = length < portion.batch().length() ? portion.slots() : null;
+            int first = refs.size();
+            for (Portion.Stretch stretch : portion.stretches()) {
+                int slot = stretch.firstSlot();
+                refs.add(BatchRef.newBuilder()
+                        .setBaseOffset(stretch.firstOffset())
+                        .setLength(refs.size() == first ? length : 0)
+                        .setStoreTimeMs(stretch.storeTimeMs())
+                        .setCount(stretch.count())
+                        .setFirstSlot(
+                                excerpt == null ? slot : excerpt.get(0, slot).cardinality())
+                        .setSameAs(refs.size() == first ? 0 : first + 1)
+                        .build());
+            }
         }
         return refs;
     }

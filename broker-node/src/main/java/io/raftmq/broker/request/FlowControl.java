@@ -55,10 +55,19 @@ final class FlowControl {
         return noWait(call, quotas.receive(drawers(call, topicUid, group)));
     }
 
-    /** Messages were handed out. A batch counts whole, since it is sent whole. */
+    /** Messages were handed out, with their whole batches. */
     void received(Call call, long topicUid, @Nullable String group, long messages, List<QueueEntry> batches) {
+        received(
+                call,
+                topicUid,
+                group,
+                messages,
+                batches.stream().mapToLong(QueueEntry::length).sum());
+    }
+
+    /** Messages were handed out, in so many bytes. On any thread. */
+    void received(Call call, long topicUid, @Nullable String group, long messages, long bytes) {
         if (messages > 0) {
-            long bytes = batches.stream().mapToLong(QueueEntry::length).sum();
             quotas.received(drawers(call, topicUid, group), messages, bytes);
         }
     }

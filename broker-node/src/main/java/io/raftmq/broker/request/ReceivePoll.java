@@ -6,6 +6,7 @@ import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.DeadLetterNames;
 import io.raftmq.broker.partition.Decision;
 import io.raftmq.broker.partition.Outcome;
+import io.raftmq.broker.partition.Portion;
 import io.raftmq.broker.partition.Received;
 import io.raftmq.broker.partition.Sifting;
 import io.raftmq.broker.runtime.BrokerCounters;
@@ -154,7 +155,7 @@ final class ReceivePoll implements Poll {
     }
 
     private void answer(LeaderContext leader, Received received) {
-        ReceiveResponse.Builder header = ReceiveResponse.newBuilder().addAllBatches(BatchRefs.of(received.batches()));
+        ReceiveResponse.Builder header = ReceiveResponse.newBuilder();
         received.leases()
                 .forEach(run -> header.addLeases(Lease.newBuilder()
                         .setFirstOffset(run.firstOffset())
@@ -165,8 +166,15 @@ final class ReceivePoll implements Poll {
         letters(leader, received).forEach(letter -> header.addDeadLetters(DeadLetterInfos.of(letter)));
         long messages = received.leases().stream().mapToLong(run -> run.count()).sum();
         String reader = DeadLetterNames.readerOf(request.getGroup());
-        flow.received(call, request.getTopicUid(), reader, messages, received.batches());
-        leader.answerWithBatches(call, header.build(), received.batches(), () -> handBack(received));
+        List<Portion> portions = Portion.of(received);
+        leader.answerWithPortions(
+                call,
+                payload -> {
+                    flow.received(call, request.getTopicUid(), reader, messages, payload.length());
+                    return header.addAllBatches(BatchRefs.of(portions, payload)).build();
+                },
+                portions,
+                () -> handBack(received));
     }
 
     /** What is known of dead letters among what is answered. */

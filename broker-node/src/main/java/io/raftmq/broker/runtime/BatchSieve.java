@@ -1,15 +1,11 @@
 package io.raftmq.broker.runtime;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
-import io.raftmq.store.DamagedEntryException;
-import io.raftmq.store.LogSlice;
 import io.raftmq.store.RaftGroup;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -47,13 +43,9 @@ final class BatchSieve {
     }
 
     private void siftStored(QueueEntry entry, BitSet passing) throws IOException, MalformedException {
-        ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(entry.length());
+        // What does not pass reaches no consumer, who would find the damage.
+        ByteBuf bytes = EntryParts.intactCopy(entry, group);
         try {
-            read(entry, bytes);
-            // What does not pass reaches no consumer, who would find the damage.
-            if (!EntryParts.isIntact(bytes.nioBuffer())) {
-                throw new DamagedEntryException("entry " + entry.raftIndex() + " has changed since it was checked");
-            }
             sift(entry, bytes.nioBuffer(), passing);
         } finally {
             bytes.release();
@@ -67,18 +59,6 @@ final class BatchSieve {
         for (int slot = 0; slot < end && heads.next(); slot++) {
             if (slot >= entry.firstSlot() && filter.matches(message)) {
                 passing.set(slot - entry.firstSlot());
-            }
-        }
-    }
-
-    private void read(QueueEntry entry, ByteBuf into) throws IOException {
-        try (LogSlice slice = group.slice(entry.raftIndex())) {
-            long from = slice.position() + entry.position();
-            while (into.readableBytes() < entry.length()) {
-                int at = into.readableBytes();
-                if (into.writeBytes(slice.channel(), from + at, entry.length() - at) < 0) {
-                    throw new EOFException("the segment ends within entry " + entry.raftIndex());
-                }
             }
         }
     }

@@ -10,6 +10,7 @@ import io.raftmq.broker.net.SliceRegion;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MalformedException;
+import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.RaftGroup;
@@ -18,12 +19,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of batches. Those that memory still has are taken from there, and so are those whose entry the log lends. Of the
  * others in one log entry, one close behind the other, large ones go from file to socket; of small ones, whose system calls
- * would cost more than their copying, the stretch that holds them is read at once.
+ * would cost more than their copying, the stretch that holds them is read at once. Of a {@link Parcel} that names
+ * its messages, only those go.
  */
 final class EntryParts {
     /** A batch of this size or more has a transfer of its own. */
@@ -35,22 +38,32 @@ final class EntryParts {
     private EntryParts() {}
 
     /** Whether {@code next} lies so close behind {@code batch} that both are read as one stretch. */
-    static boolean follow(QueueEntry batch, QueueEntry next) {
+    private static boolean follow(QueueEntry batch, QueueEntry next) {
         int gap = next.position() - batch.position() - batch.length();
         return next.raftIndex() == batch.raftIndex() && gap >= 0 && gap <= GAP;
     }
 
-    /** The batches if memory has all of them, else null. Never blocks. */
-    static @Nullable List<ReferenceCounted> recent(List<QueueEntry> batches, RaftGroup group) {
-        List<ReferenceCounted> parts = new ArrayList<>(batches.size());
-        for (QueueEntry batch : batches) {
-            ByteBuffer bytes = recent(batch, group);
-            if (bytes == null) {
+    /** One part for each parcel if memory has all their batches, else null. Never blocks. */
+    static @Nullable List<ReferenceCounted> recent(List<Parcel> parcels, RaftGroup group) {
+        List<ByteBuffer> batches = new ArrayList<>(parcels.size());
+        for (Parcel parcel : parcels) {
+            ByteBuffer bytes = recent(parcel.batch(), group);
+            if (bytes == null || (parcel.slots() != null && !isIntact(bytes))) {
                 return null;
             }
-            parts.add(Unpooled.wrappedBuffer(bytes));
+            batches.add(bytes);
         }
-        return parts;
+        List<ReferenceCounted> parts = new ArrayList<>(parcels.size());
+        try {
+            for (int i = 0; i < parcels.size(); i++) {
+                ByteBuf excerpt = parcels.get(i).excerpt(batches.get(i));
+                parts.add(excerpt != null ? excerpt : Unpooled.wrappedBuffer(batches.get(i)));
+            }
+            return parts;
+        } catch (OutOfMemoryError e) { // a reader's thread tries again, and tells who asked if it fails too
+            parts.forEach(ReferenceCounted::release);
+            return null;
+        }
     }
 
     /** The batch, read-only, if memory has it. What lies beyond its entry is left to the log to complain of. */
@@ -62,10 +75,61 @@ final class EntryParts {
     }
 
     /**
-     * Adds batches that {@link #follow} each other.
+     * Adds one part for each parcel, from the log.
      *
-     * @param mayCopy false: each has a transfer of its own, however small, and takes no memory until it leaves
+     * @param mayCopy asked anew for each read; false: each batch goes whole, by a transfer of its own, and takes no memory until it leaves
      */
+    static void addStored(List<Parcel> parcels, RaftGroup group, List<ReferenceCounted> parts, BooleanSupplier mayCopy)
+            throws IOException {
+        List<QueueEntry> stretch = new ArrayList<>();
+        for (Parcel parcel : parcels) {
+            boolean cut = parcel.slots() != null && mayCopy.getAsBoolean();
+            if (!stretch.isEmpty() && (cut || !follow(stretch.get(stretch.size() - 1), parcel.batch()))) {
+                add(stretch, group, parts, mayCopy.getAsBoolean());
+                stretch.clear();
+            }
+            if (cut) {
+                parts.add(excerptOrAll(parcel, group));
+            } else {
+                stretch.add(parcel.batch());
+            }
+        }
+        if (!stretch.isEmpty()) {
+            add(stretch, group, parts, mayCopy.getAsBoolean());
+        }
+    }
+
+    private static ByteBuf excerptOrAll(Parcel parcel, RaftGroup group) throws IOException {
+        List<ReferenceCounted> lent = new ArrayList<>(1);
+        ByteBuf batch = !parcel.nibbled() && addBorrowed(List.of(parcel.batch()), group, lent)
+                ? intact(parcel.batch(), (ByteBuf) lent.get(0))
+                : intactCopy(parcel.batch(), group);
+        try {
+            ByteBuf excerpt = parcel.excerpt(batch.nioBuffer());
+            return excerpt != null ? excerpt : batch.retain();
+        } finally {
+            batch.release();
+        }
+    }
+
+    /**
+     * A batch from its segment, the caller's to release.
+     *
+     * @throws DamagedEntryException if it does not match its own CRC
+     */
+    static ByteBuf intactCopy(QueueEntry batch, RaftGroup group) throws IOException {
+        return intact(batch, stretch(batch.raftIndex(), batch.position(), batch.length(), group));
+    }
+
+    private static ByteBuf intact(QueueEntry batch, ByteBuf bytes) {
+        if (!isIntact(bytes.nioBuffer())) {
+            bytes.release();
+            throw new DamagedEntryException("entry " + batch.raftIndex() + " has changed since it was checked");
+        }
+        return bytes;
+    }
+
+    /** Adds batches that {@link #follow} each other, whole. */
     static void add(List<QueueEntry> batches, RaftGroup group, List<ReferenceCounted> parts, boolean mayCopy)
             throws IOException {
         long bytes = batches.stream().mapToLong(QueueEntry::length).sum();
@@ -154,20 +218,29 @@ final class EntryParts {
         QueueEntry first = batches.get(0);
         QueueEntry last = batches.get(batches.size() - 1);
         int start = first.position();
-        int length = last.position() + last.length() - start;
-        ByteBuf stretch = PooledByteBufAllocator.DEFAULT.directBuffer(length);
-        try (LogSlice slice = group.slice(first.raftIndex())) {
-            while (stretch.readableBytes() < length) {
-                int at = stretch.readableBytes();
-                if (stretch.writeBytes(slice.channel(), slice.position() + start + at, length - at) < 0) {
-                    throw new EOFException("the segment ends within entry " + first.raftIndex());
-                }
-            }
+        ByteBuf stretch = stretch(first.raftIndex(), start, last.position() + last.length() - start, group);
+        try {
             for (QueueEntry batch : batches) {
                 parts.add(stretch.retainedSlice(batch.position() - start, batch.length()));
             }
         } finally {
             stretch.release();
+        }
+    }
+
+    /** Bytes of an entry's payload, the caller's to release. */
+    private static ByteBuf stretch(long raftIndex, int start, int length, RaftGroup group) throws IOException {
+        ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(length);
+        try (LogSlice slice = group.slice(raftIndex)) {
+            while (bytes.readableBytes() < length) {
+                int at = bytes.readableBytes();
+                if (bytes.writeBytes(slice.channel(), slice.position() + start + at, length - at) < 0) {
+                    throw new EOFException("the segment ends within entry " + raftIndex);
+                }
+            }
+            return bytes.retain();
+        } finally {
+            bytes.release();
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,21 +54,27 @@ public final class EntryReader implements AutoCloseable {
                 new io.netty.util.concurrent.DefaultThreadFactory("entry-reader", true));
     }
 
-    /** Sends header and batches, or fails the call. Returns at once. {@code unsent} runs if the batches were not sent. */
-    void send(Call call, MessageLite header, List<QueueEntry> batches, RaftGroup group, Runnable unsent) {
-        if (batches.isEmpty()) {
-            call.answer(header);
+    /**
+     * Sends header and parcels, or fails the call. Returns at once.
+     *
+     * @param header for a payload that has one part for each parcel; asked on any thread
+     * @param unsent runs if the parcels were not sent
+     */
+    void send(
+            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, Runnable unsent) {
+        if (parcels.isEmpty()) {
+            call.answer(header.apply(Payload.EMPTY));
             return;
         }
         // What a consumer does not take away would be in memory once more for each of its requests; the log's is on
         // disk.
-        List<ReferenceCounted> recent = call.connection().takesAnswers() ? EntryParts.recent(batches, group) : null;
+        List<ReferenceCounted> recent = call.connection().takesAnswers() ? EntryParts.recent(parcels, group) : null;
         if (recent != null) {
             answer(call, header, recent, unsent);
             return;
         }
         try {
-            threads.execute(() -> read(call, header, batches, group, unsent));
+            threads.execute(() -> read(call, header, parcels, group, unsent));
         } catch (RejectedExecutionException e) {
             unsent.run();
             call.fail(Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS));
@@ -106,27 +113,17 @@ public final class EntryReader implements AutoCloseable {
         }
     }
 
-    private void read(Call call, MessageLite header, List<QueueEntry> batches, RaftGroup group, Runnable unsent) {
+    private void read(
+            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, Runnable unsent) {
         List<ReferenceCounted> parts = new ArrayList<>();
         boolean handedOn = false;
         try {
-            int from = 0;
-            while (from < batches.size()) {
-                int to = from + 1;
-                while (to < batches.size() && EntryParts.follow(batches.get(to - 1), batches.get(to))) {
-                    to++;
-                }
-                EntryParts.add(
-                        batches.subList(from, to),
-                        group,
-                        parts,
-                        !call.connection().isBehind());
-                from = to;
-            }
+            EntryParts.addStored(parcels, group, parts, () -> !call.connection().isBehind());
             handedOn = true;
             answer(call, header, parts, unsent);
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
-            boolean moved = e instanceof EntryGoneException && batches.stream().anyMatch(QueueEntry::isReference);
+            boolean moved = e instanceof EntryGoneException
+                    && parcels.stream().anyMatch(parcel -> parcel.batch().isReference());
             call.fail(moved ? Failures.of(ErrorCode.BUSY, MOVED, RETRY_MS) : failure(group, e));
         } finally {
             if (!handedOn) {
@@ -136,10 +133,11 @@ public final class EntryReader implements AutoCloseable {
         }
     }
 
-    private void answer(Call call, MessageLite header, List<ReferenceCounted> parts, Runnable unsent) {
+    private void answer(
+            Call call, Function<Payload, MessageLite> header, List<ReferenceCounted> parts, Runnable unsent) {
         Payload payload = Payload.of(parts);
         counters.servedBytes.add(payload.length());
-        call.answer(header, payload, unsent);
+        call.answer(header.apply(payload), payload, unsent);
     }
 
     private Failure failure(RaftGroup group, Throwable why) {

@@ -4,12 +4,14 @@ import com.google.protobuf.MessageLite;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.net.Payload;
 import io.raftmq.broker.partition.DeadLetterNames;
 import io.raftmq.broker.partition.Decision;
 import io.raftmq.broker.partition.FiredTimers;
 import io.raftmq.broker.partition.Outcome;
 import io.raftmq.broker.partition.PartitionLeader;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.Portion;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.broker.partition.Retention;
 import io.raftmq.broker.partition.Trimmed;
@@ -261,21 +263,33 @@ public final class LeaderContext {
      * only where it is named first; continues on a reader's thread.
      */
     public void answerWithBatches(Call call, MessageLite header, List<QueueEntry> batches) {
-        answerWithBatches(call, header, batches, () -> {});
+        services.reader().send(call, payload -> header, distinct(batches), group, () -> {});
     }
 
-    /** As without {@code unsent}, which runs, on any thread, when the batches certainly did not reach who asked. */
-    public void answerWithBatches(Call call, MessageLite header, List<QueueEntry> batches, Runnable unsent) {
-        services.reader().send(call, header, distinct(batches), group, unsent);
+    /**
+     * Answers the call with a header and, for each portion, its batch or an excerpt of it, which is shorter; continues on a reader's thread.
+     *
+     * @param header for that payload; asked on any thread
+     * @param unsent runs, on any thread, when the payload certainly did not reach who asked
+     */
+    public void answerWithPortions(
+            Call call, Function<Payload, MessageLite> header, List<Portion> portions, Runnable unsent) {
+        long taken = portions.stream().mapToLong(Portion::count).sum();
+        List<Parcel> parcels = new ArrayList<>(portions.size());
+        for (Portion portion : portions) {
+            QueueEntry batch = machine.messages().located(portion.batch());
+            parcels.add(portion.isWorthAnExcerpt() ? Parcel.part(batch, portion.slots(), taken) : Parcel.whole(batch));
+        }
+        services.reader().send(call, header, parcels, group, unsent);
     }
 
-    private List<QueueEntry> distinct(List<QueueEntry> batches) {
-        List<QueueEntry> distinct = new ArrayList<>(batches.size());
+    private List<Parcel> distinct(List<QueueEntry> batches) {
+        List<Parcel> distinct = new ArrayList<>(batches.size());
         boolean shared = QueueEntry.mayShareBatches(batches);
         Set<Place> seen = new HashSet<>();
         for (QueueEntry batch : batches) {
             if (!shared || seen.add(new Place(batch.raftIndex(), batch.position()))) {
-                distinct.add(machine.messages().located(batch));
+                distinct.add(Parcel.whole(machine.messages().located(batch)));
             }
         }
         return distinct;

@@ -16,7 +16,9 @@ import io.raftmq.store.EntryGoneException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Batches out of entries that memory still has or the log lends; any other is refused, and the group has no log to fall back to. */
@@ -29,6 +31,10 @@ class EntryPartsTest {
         return new QueueEntry(0, 1, raftIndex, position, length, 0, 0, 0, 0, raftIndex, false);
     }
 
+    private static List<Parcel> whole(QueueEntry... batches) {
+        return Stream.of(batches).map(Parcel::whole).toList();
+    }
+
     private void inMemory(long index, String bytes) {
         // Not at the start of its array: an entry may be a part of what came from a peer.
         ByteBuffer entry = US_ASCII.encode("before" + bytes).position("before".length());
@@ -39,7 +45,7 @@ class EntryPartsTest {
     void eachBatchIsTheBytesThatTheQueueNames() {
         inMemory(7, "head first second tail");
         inMemory(8, "third");
-        assertThat(EntryParts.recent(List.of(batch(7, 5, 5), batch(7, 11, 6), batch(8, 0, 5)), group))
+        assertThat(EntryParts.recent(whole(batch(7, 5, 5), batch(7, 11, 6), batch(8, 0, 5)), group))
                 .extracting(part -> ((ByteBuf) part).toString(US_ASCII))
                 .containsExactly("first", "second", "third");
     }
@@ -81,13 +87,33 @@ class EntryPartsTest {
                 .isInstanceOf(EntryGoneException.class);
     }
 
-    @Test
-    void aBatchWithAnyByteChangedIsNotIntact() {
+    private static byte[] twoMessages() {
         RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
+        builder.append(MessageRecord.ofBody(1, new byte[10]));
         builder.append(MessageRecord.ofBody(1, new byte[10]));
         ByteBuf built = builder.build(BatchHeader.CODEC_NONE);
         byte[] batch = ByteBufUtil.getBytes(built);
         built.release();
+        return batch;
+    }
+
+    @Test
+    void damageInMemoryGetsNoNewCrc() {
+        byte[] batch = twoMessages();
+        group.inMemory.put(7L, ByteBuffer.wrap(batch));
+        List<Parcel> second = List.of(Parcel.part(batch(7, 0, batch.length), BitSet.valueOf(new byte[] {2}), 1));
+        assertThat(EntryParts.recent(second, group)).singleElement().satisfies(part -> {
+            assertThat(((ByteBuf) part).readableBytes()).isLessThan(batch.length);
+            part.release();
+        });
+
+        batch[batch.length - 1] ^= 1;
+        assertThat(EntryParts.recent(second, group)).isNull();
+    }
+
+    @Test
+    void aBatchWithAnyByteChangedIsNotIntact() {
+        byte[] batch = twoMessages();
 
         assertThat(EntryParts.isIntact(ByteBuffer.wrap(batch))).isTrue();
         for (int at = 0; at < batch.length; at++) {
@@ -102,7 +128,7 @@ class EntryPartsTest {
     @Test
     void allOfThemOrNone() {
         inMemory(7, "first");
-        assertThat(EntryParts.recent(List.of(batch(7, 0, 5), batch(8, 0, 5)), group))
+        assertThat(EntryParts.recent(whole(batch(7, 0, 5), batch(8, 0, 5)), group))
                 .isNull();
     }
 

@@ -15,7 +15,7 @@ final class OpenBatch {
     /** A born time may take more bytes than its message was measured with, and traits are not measured at all. */
     private static final int SLACK = 64;
     /**
-     * Held messages leave one by one, each time with the whole batch behind it, so their batches are kept small, unless
+     * Held messages leave one by one, and each time their whole batch is read, so their batches are kept small, unless
      * they are due together.
      */
     private static final int HELD_BATCH_BYTES = 16 << 10;
