@@ -121,8 +121,10 @@ class ThreeNodesTest {
         cluster.stop(3);
         Nodes.await("each partition lacks one", () -> underReplicated() == 4);
         cluster.start(3);
-        Nodes.await("every replica is there again", () -> underReplicated() == 0);
-        assertThat(cluster.metric("raftmq_partitions_leaderless")).isZero();
+        // Node 3 gets a partition back at some moment, in which nobody leads it, and so nobody misses a replica of it.
+        Nodes.await(
+                "every replica is there again, and knows its leader",
+                () -> underReplicated() == 0 && cluster.metric("raftmq_partitions_leaderless") == 0);
         cluster.stop(3);
         cluster.stop(2);
         Nodes.await("nobody leads", () -> cluster.metric("raftmq_partitions_leaderless") == 4);
