@@ -3,7 +3,6 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.MessageLite;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AckRequest;
@@ -113,12 +112,38 @@ class ConsumingTest {
     }
 
     @Test
+    void aWatchEndsWhenSomethingIsOnOfferAndLeavesItThere() throws Exception {
+        long uid = topicOf("watched", 1);
+        Lease held = onlyLease(receive(uid, 1));
+        ReceiveRequest.Builder watch = receiveRequest(uid, 0).toBuilder().setWatch(true);
+        try (WireProbe watcher = new WireProbe(node.node.clientPort())) {
+            watcher.send(asking(1, watch.setMaxWaitMs(60_000)));
+            watcher.send(asking(2, watch.setMaxWaitMs(50)));
+            assertThat(watcher.read().correlation()).as("nothing is on offer").isEqualTo(2);
+
+            node.produce(uid, "news".getBytes(UTF_8));
+            WireProbe.Reply told = watcher.read();
+            assertThat(told.as(ReceiveResponse.parser()).getLeasesList()).isEmpty();
+            assertThat(told.payload()).isEmpty();
+            assertThat(onlyLease(receive(uid, 10)).getAttempt()).isEqualTo(1);
+
+            watcher.send(asking(3, watch.setMaxWaitMs(60_000)));
+            assertThat(giveBack(uid, 0, held.getLeaseId())).isZero();
+            assertThat(watcher.read().correlation()).isEqualTo(3);
+            assertThat(onlyLease(receive(uid, 10)).getAttempt()).isEqualTo(2);
+        }
+    }
+
+    private static byte[] asking(int correlation, ReceiveRequest.Builder request) {
+        return WireProbe.frame(
+                ApiKey.RECEIVE.id(), 0, correlation, request.build().toByteArray(), new byte[0]);
+    }
+
+    @Test
     void aWaitingReceiverIsWokenByASend() throws Exception {
         long uid = topicOf("woken", 0);
-        MessageLite poll =
-                receiveRequest(uid, 10).toBuilder().setMaxWaitMs(60_000).build();
         try (WireProbe receiver = new WireProbe(node.node.clientPort())) {
-            receiver.send(WireProbe.frame(ApiKey.RECEIVE.id(), 0, 5, poll.toByteArray(), new byte[0]));
+            receiver.send(asking(5, receiveRequest(uid, 10).toBuilder().setMaxWaitMs(60_000)));
             receiver.send(WireProbe.frame(ApiKey.PING.id(), 0, 6, new byte[0], new byte[0]));
             assertThat(receiver.read().correlation()).isEqualTo(6);
             node.produce(uid, "news".getBytes(UTF_8));

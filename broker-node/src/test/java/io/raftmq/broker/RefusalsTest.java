@@ -117,6 +117,7 @@ class RefusalsTest {
             good.toBuilder().setInvisibleMs(999).build(),
             good.toBuilder().setInvisibleMs(Integer.MAX_VALUE).build(),
             good.toBuilder().setMaxMessages(0).build(),
+            good.toBuilder().setWatch(true).build(),
             good.toBuilder().setMaxMessages(1_001).build()
         }) {
             refused(ApiKey.RECEIVE, bad, ErrorCode.INVALID_ARGUMENT);

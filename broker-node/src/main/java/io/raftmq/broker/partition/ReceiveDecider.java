@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * elsewhere, and skip messages), its subscription version, and leases of lanes (else two leaders could each give a
  * message of one lane to somebody). A message is leased again only once its last lease and failure are applied: so a leader
  * takes at most one delivery of it with it, and attempts stay within their limit and the changes of leader.
+ *
+ * <p>A watch is a receive of one message that stops short of leasing it. While there is none it does all that a receive does: it passes
+ * over what is filtered or expired, and parks what waits in a lane.
  */
 final class ReceiveDecider {
     private static final int DEFAULT_MAX_BYTES = 1 << 20;
@@ -118,7 +121,7 @@ final class ReceiveDecider {
                 ? request.getInvisibleMs()
                 : (int) failures.settingsOf(group).consumeTimeoutMs();
         int laneMs = request.getLaneInvisibleMs() > 0 ? request.getLaneInvisibleMs() : invisibleMs;
-        LeaseBudget budget = new LeaseBudget(request.getMaxMessages(), maxBytes);
+        LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes);
         Delivery delivery = new Delivery(time, Math.max(1, request.getLaneRun()), request.getOrderly());
         ProposedEntry before = pipeline.latest();
         DuePlan due = new DuePlan(places, queue, delivery, budget);
@@ -133,9 +136,14 @@ final class ReceiveDecider {
                 from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
         fresh.sift(sifting);
         fresh.keepExpired(expiry.toDeadLetters(group));
+        List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
+        if (request.getWatch() && budget.isSpent()) {
+            return new Decision.Done<>(
+                    Received.ON_OFFER); // the plans are dropped; the receive that follows makes its own
+        }
         Leasing leasing =
                 new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), request.getMember(), time);
-        leasing.apply(due, fresh.ways(pipeline.view().head.logStart()));
+        leasing.apply(due, ways);
         ProposedEntry entry = expiry.expire(group, due.expired(), fresh.kept(), time);
         entry = entry == null ? leasing.last() : entry;
         if (entry == null) {
@@ -160,7 +168,9 @@ final class ReceiveDecider {
                 pipeline.refused(),
                 Checks.group(request.getGroup()),
                 request.getMember().isEmpty() ? null : Checks.member(request.getMember()),
-                Checks.within("max_messages", request.getMaxMessages(), 1, Checks.MAX_MESSAGES),
+                request.getWatch()
+                        ? Checks.within("max_messages of a watch", request.getMaxMessages(), 0, 0)
+                        : Checks.within("max_messages", request.getMaxMessages(), 1, Checks.MAX_MESSAGES),
                 Checks.within(
                         "invisible_ms",
                         request.getInvisibleMs(),

@@ -6,16 +6,29 @@ import java.util.List;
  * What a receive leased.
  *
  * @param batches the batches to send, by offset, each once
- * @param leases the runs leased; empty when nothing is to be had now: park the request until a message is stored
- *     ({@link PartitionMachine#endOffset()} rises), {@link PartitionLeader#nextVisibleAt} comes, or its wait is over
+ * @param leases the runs leased
  * @param expired messages that were not delivered since their time to live was over
+ * @param onOffer there is something to lease, and it was left where it is since the request only watches
  */
-public record Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired) {
+public record Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer) {
     static final Received NOTHING = new Received(List.of(), List.of(), 0);
+    static final Received ON_OFFER = new Received(List.of(), List.of(), 0, true);
 
     public Received {
         batches = List.copyOf(batches);
         leases = List.copyOf(leases);
+    }
+
+    Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired) {
+        this(batches, leases, expired, false);
+    }
+
+    /**
+     * Whether nothing is to be had now: park the request until a message is stored ({@link PartitionMachine#endOffset()} rises),
+     * {@link PartitionLeader#nextVisibleAt} comes, or its wait is over.
+     */
+    public boolean isInVain() {
+        return leases.isEmpty() && !onOffer;
     }
 
     /** Neighbouring messages leased together; the fields are those of the wire's Lease. */

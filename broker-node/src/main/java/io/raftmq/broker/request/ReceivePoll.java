@@ -104,7 +104,7 @@ final class ReceivePoll implements Poll {
         }
         Received received = ((Decision.Done<Received>) decision).answer();
         counters.expired(received.expired());
-        if (received.leases().isEmpty() && !last) {
+        if (received.isInVain() && !last) {
             if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
                 return attempt(leader, true);
             }
@@ -147,7 +147,7 @@ final class ReceivePoll implements Poll {
         }
         if (outcome != Outcome.APPLIED) {
             leader.failUnsettled(call, outcome);
-        } else if (received.leases().isEmpty() && !last) {
+        } else if (received.isInVain() && !last) {
             leader.attemptOrPark(this);
         } else {
             answer(leader, received);

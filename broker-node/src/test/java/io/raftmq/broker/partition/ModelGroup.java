@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shared group's consumers, and what must hold of what they get: no message leased to two while a lease of the same
@@ -89,19 +90,38 @@ class ModelGroup {
                 .setStart(StartFrom.START_EARLIEST)
                 .setLaneRun(laneRun())
                 .build();
+        Received watched = messages % 2 == 0 ? watch(request) : null;
         Decision<Received> decision = cluster.leader().decideReceive(request, cluster.now);
         if (decision instanceof Decision.Refused<Received> refused) {
             assertThat(refused.code()).isEqualTo(ErrorCode.BUSY);
         } else if (decision instanceof Decision.Done<Received> done) {
+            agree(watched, done.answer());
             leased(done.answer());
             delivered(done.answer());
         } else if (decision instanceof Decision.Await<Received> await) {
+            agree(watched, await.answer());
             leased(await.answer());
             await.entry().whenSettled(outcome -> {
                 if (outcome == Outcome.APPLIED) {
                     delivered(await.answer());
                 }
             });
+        }
+    }
+
+    /** What a watch finds just before the receive; null if it has to look again, or is refused. */
+    private @Nullable Received watch(ReceiveRequest receive) {
+        ReceiveRequest watch =
+                receive.toBuilder().setWatch(true).setMaxMessages(0).build();
+        return cluster.leader().decideReceive(watch, cluster.now) instanceof Decision.Done<Received> done
+                ? done.answer()
+                : null;
+    }
+
+    private static void agree(@Nullable Received watched, Received received) {
+        if (watched != null) {
+            assertThat(watched.leases()).isEmpty();
+            assertThat(watched.isInVain()).as("a watch, before %s", received).isEqualTo(received.isInVain());
         }
     }
 
