@@ -88,15 +88,26 @@ final class LeaseCalls {
      */
     CompletableFuture<List<MessageView>> receive(
             TopicPartition from, int max, int maxBytes, Duration invisible, Duration wait, BooleanSupplier wanted) {
-        ConsumedTopic consumed = ConsumedTopic.of(from.topic());
         ReceiveRequest.Builder request = ReceiveRequest.newBuilder()
-                .setGroup(membership.group())
+                .setMaxMessages(max)
+                .setMaxBytes(maxBytes)
+                .setInvisibleMs(Math.toIntExact(invisible.toMillis()));
+        return ask(from, request, wait, wanted)
+                .thenApplyAsync(reply -> decode(from, request.getTopicUid(), reply), threads::decode);
+    }
+
+    /** Leases nothing; completes when a receive would get something, or the wait is over. */
+    CompletableFuture<?> watch(TopicPartition partition, Duration wait, BooleanSupplier wanted) {
+        return ask(partition, ReceiveRequest.newBuilder().setWatch(true), wait, wanted);
+    }
+
+    private CompletableFuture<Reply<ReceiveResponse>> ask(
+            TopicPartition from, ReceiveRequest.Builder request, Duration wait, BooleanSupplier wanted) {
+        ConsumedTopic consumed = ConsumedTopic.of(from.topic());
+        request.setGroup(membership.group())
                 .setDeadLettersOf(consumed.deadLettersOf())
                 .setPartition(from.partition())
                 .setMember(membership.member())
-                .setMaxMessages(max)
-                .setMaxBytes(maxBytes)
-                .setInvisibleMs(Math.toIntExact(invisible.toMillis()))
                 .setMaxWaitMs(Math.toIntExact(wait.toMillis()))
                 .setLaneRun(ordering.run())
                 .setOrderly(ordering.orderly())
@@ -104,16 +115,15 @@ final class LeaseCalls {
                 .setSubscriptionVersion(membership.version());
         startFrom(request);
         return leaders.call(new LeaderCalls.Ask<>(
-                        consumed.topic(),
-                        tie(FailureCode.UNKNOWN_TOPIC),
-                        from.partition(),
-                        ApiKey.RECEIVE,
-                        uid -> request.setTopicUid(uid).build(),
-                        ReceiveResponse.parser(),
-                        wait,
-                        RECEIVE_PATIENCE,
-                        wanted))
-                .thenApplyAsync(reply -> decode(from, request.getTopicUid(), reply), threads::decode);
+                consumed.topic(),
+                tie(FailureCode.UNKNOWN_TOPIC),
+                from.partition(),
+                ApiKey.RECEIVE,
+                uid -> request.setTopicUid(uid).build(),
+                ReceiveResponse.parser(),
+                wait,
+                RECEIVE_PATIENCE,
+                wanted));
     }
 
     private void startFrom(ReceiveRequest.Builder request) {

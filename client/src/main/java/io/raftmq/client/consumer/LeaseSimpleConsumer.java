@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link SimpleConsumer}. A receive asks one partition after the other, the next receive beginning one further. */
+/** The {@link SimpleConsumer}. Each receive is a {@link Sweep} that begins one partition further than the last. */
 public final class LeaseSimpleConsumer implements SimpleConsumer {
     private static final int MAX_MESSAGES = 1_000;
     private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
@@ -37,6 +37,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     private final ClientThreads threads;
     private final Membership membership;
     private final LeaseCalls calls;
+    private final Watches watches;
     private final ConsumedTopics topics;
     private final Interceptors interceptors;
     private final Runnable onClose;
@@ -51,6 +52,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         this.threads = parts.threads();
         this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
         this.calls = parts.leaseCalls(membership, options.startFrom(), Ordering.ONE_BY_ONE);
+        this.watches = new Watches(calls, threads);
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.interceptors = new Interceptors(options.interceptors());
         this.onClose = onClose;
@@ -73,8 +75,8 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         checkInvisible(invisible);
         return registered()
                 .thenCompose(nothing -> found())
-                .thenCompose(partitions -> new Sweep(
-                                partitions, turn.getAndIncrement(), max, invisible, wait, calls, threads, () -> !closed)
+                .thenCompose(nothing -> new Sweep(
+                                this::partitions, turn.getAndIncrement(), max, invisible, wait, calls, watches)
                         .begin());
     }
 
@@ -102,11 +104,10 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         return new RaftMqException(FailureCode.CLOSED, false, false, "the consumer is closed");
     }
 
-    private CompletableFuture<List<TopicPartition>> found() {
-        List<TopicPartition> known = partitions();
-        return known.isEmpty()
-                ? topics.find().thenApply(nothing -> partitions())
-                : CompletableFuture.completedFuture(known);
+    private CompletableFuture<?> found() {
+        boolean some = topics.names().stream()
+                .anyMatch(topic -> routes.cached(ConsumedTopic.of(topic).topic()) != null);
+        return some ? CompletableFuture.completedFuture(null) : topics.find();
     }
 
     private boolean isTimeToLook() {
@@ -281,6 +282,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
             }
             closed = true;
         }
+        watches.close();
         membership.leave().join();
         onClose.run();
     }

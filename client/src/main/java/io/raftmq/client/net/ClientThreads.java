@@ -118,10 +118,10 @@ public final class ClientThreads implements AutoCloseable {
      * As {@link #after}, but if the client closes before, the task runs then: for the next step of what somebody waits for, who
      * would wait for ever.
      *
-     * @return false if the client is closed, and the task never runs
+     * @return by which to cancel it; null if the client is closed, and the task never runs
      */
-    public boolean afterOrAtClose(Duration delay, Runnable task) {
-        return begin(new Step(task), delay) != null;
+    public @Nullable Timeout afterOrAtClose(Duration delay, Runnable task) {
+        return begin(new Step(task), delay);
     }
 
     private @Nullable Timeout begin(TimerTask task, Duration delay) {

@@ -121,7 +121,7 @@ public final class ClusterCalls {
             Endpoint next = hinted != null ? hinted : routes.nodes().any();
             if (pause.isZero()) {
                 ask(next);
-            } else if (!threads.afterOrAtClose(pause, () -> ask(next))) {
+            } else if (threads.afterOrAtClose(pause, () -> ask(next)) == null) {
                 result.completeExceptionally(RequestException.local(FailureCode.CLOSED, "the client is closed"));
             }
         }

@@ -173,7 +173,7 @@ public final class LeaderCalls {
                 fail(failure);
             } else if (pause.isZero()) {
                 next();
-            } else if (!threads.afterOrAtClose(pause, this::next)) {
+            } else if (threads.afterOrAtClose(pause, this::next) == null) {
                 fail(RequestException.local(FailureCode.CLOSED, "the client is closed"));
             }
         }

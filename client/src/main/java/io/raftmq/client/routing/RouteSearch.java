@@ -73,7 +73,8 @@ public final class RouteSearch {
             boolean never = failure.retry() == Retry.NEVER || failure.code() == FailureCode.UNKNOWN_TOPIC;
             if (never || System.nanoTime() + pause.toNanos() > deadlineNanos) {
                 result.completeExceptionally(failure);
-            } else if (!threads.afterOrAtClose(pause, () -> attempt(topic, create, deadlineNanos, backoff, result))) {
+            } else if (threads.afterOrAtClose(pause, () -> attempt(topic, create, deadlineNanos, backoff, result))
+                    == null) {
                 result.completeExceptionally(closed());
             }
         });

@@ -35,6 +35,11 @@ public final class FakeGroup {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
+    synchronized boolean hasOnOffer(long end) {
+        long now = nowMs();
+        return cursor < end || outstanding.values().stream().anyMatch(message -> message.visibleAtMs <= now);
+    }
+
     synchronized List<Lease> lease(int max, int invisibleMs, long end) {
         List<Lease> leases = new ArrayList<>();
         long now = nowMs();

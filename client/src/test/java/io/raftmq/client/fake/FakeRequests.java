@@ -302,7 +302,8 @@ final class FakeRequests {
         long from = request.getStart() == StartFrom.START_EARLIEST ? partition.startOffset() : partition.endOffset();
         FakeGroup group = group(partition, request.getGroup(), from);
         List<Lease> leases = group.lease(request.getMaxMessages(), request.getInvisibleMs(), partition.endOffset());
-        if (leases.isEmpty() && !isOver(frame, request.getMaxWaitMs())) {
+        boolean found = request.getWatch() ? group.hasOnOffer(partition.endOffset()) : !leases.isEmpty();
+        if (!found && !isOver(frame, request.getMaxWaitMs())) {
             return null;
         }
         TreeMap<Long, FakePartition.Stored> batches = new TreeMap<>();
