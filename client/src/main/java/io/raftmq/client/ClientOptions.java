@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     4 s
  * @param metadataMaxAge routes are refreshed at least this often while they are used; default 60 s. A stale route heals
  *     from the broker's answer at once, whatever this is
- * @param maxInFlightRequests per connection; more are refused with {@link FailureCode#BUSY}; default 4,096
+ * @param maxInFlightRequests per connection; more are refused with {@link FailureCode#BUSY}; default 4,096. The client's simple
+ *     consumers together watch up to a quarter as many partitions, and ask the others every 200 ms
  * @param callbackThreads threads that complete futures and run what is chained to them; default 1, which keeps the
  *     completions of one partition in order. The client's blocking methods may be called there; but who waits there for another
  *     of its futures may wait for ever

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 public interface SimpleConsumer extends AutoCloseable {
 
     /**
-     * Up to {@code max} messages, each this consumer's for {@code invisible}.
+     * Up to {@code max} messages, each this consumer's for {@code invisible}. They are all of one partition. A receive that waits hears of a
+     * message in any of them as soon as it is on offer; of one that several members wait for, up to 200 ms later if it got none of the last few.
      *
      * @param max 1 to 1,000
      * @param invisible 1 s to 12 h

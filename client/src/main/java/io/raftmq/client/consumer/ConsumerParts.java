@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What every consumer of one client is made from. Thread-safe. */
@@ -25,6 +26,8 @@ public final class ConsumerParts {
     private final LeaderCalls leaders;
     private final ClientThreads threads;
     private final AtomicInteger members = new AtomicInteger();
+    /** Watches share their connections with sends and acks, and are not to crowd them out. */
+    private final Semaphore roomForWatches;
 
     public ConsumerParts(
             ClientOptions options, Routes routes, ClusterCalls cluster, LeaderCalls leaders, ClientThreads threads) {
@@ -33,6 +36,7 @@ public final class ConsumerParts {
         this.cluster = cluster;
         this.leaders = leaders;
         this.threads = threads;
+        this.roomForWatches = new Semaphore(options.maxInFlightRequests() / 4);
     }
 
     Routes routes() {
@@ -103,5 +107,9 @@ public final class ConsumerParts {
 
     LeaseCalls leaseCalls(Membership membership, StartFrom startFrom, Ordering ordering) {
         return new LeaseCalls(leaders, threads, membership, startFrom, ordering);
+    }
+
+    Watches watches(LeaseCalls calls) {
+        return new Watches(calls, threads, roomForWatches);
     }
 }

@@ -52,7 +52,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         this.threads = parts.threads();
         this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
         this.calls = parts.leaseCalls(membership, options.startFrom(), Ordering.ONE_BY_ONE);
-        this.watches = new Watches(calls, threads);
+        this.watches = parts.watches(calls);
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.interceptors = new Interceptors(options.interceptors());
         this.onClose = onClose;

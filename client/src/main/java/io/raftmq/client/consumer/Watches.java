@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * watched: its leader holds a request that leases nothing, until something is on offer. So a watch may outlast the receive that began
  * it. However it ends, the partition is worth asking again.
  *
- * <p>All members of a group hear of a message and one gets it: who keeps hearing in vain begins his watches more seldom.
+ * <p>All members of a group hear of a message and one gets it: a consumer that keeps hearing in vain begins its watches more seldom.
  * Thread-safe; nothing is sent or completed under its lock.
  */
 final class Watches {
@@ -38,6 +39,7 @@ final class Watches {
 
     private final LeaseCalls calls;
     private final ClientThreads threads;
+    private final Semaphore room;
     private final Set<TopicPartition> watched = new HashSet<>();
     private final Map<TopicPartition, Last> inVain = new HashMap<>();
     /** One for each receive that waits, the oldest first. */
@@ -45,7 +47,9 @@ final class Watches {
 
     private volatile boolean open = true;
 
-    Watches(LeaseCalls calls, ClientThreads threads) {
+    /** @param room for watches on their way; one that finds none ends at once, so its partition is asked after each pause */
+    Watches(LeaseCalls calls, ClientThreads threads, Semaphore room) {
+        this.room = room;
         this.calls = calls;
         this.threads = threads;
     }
@@ -77,10 +81,16 @@ final class Watches {
     }
 
     private void send(TopicPartition partition) {
-        Completion.then(
-                calls.watch(partition, LONG_POLL, this::isOpen),
-                answer -> ended(partition),
-                failure -> ended(partition)); // who asks it next is told what is wrong
+        if (!room.tryAcquire()) {
+            ended(partition);
+            return;
+        }
+        Runnable end = () -> {
+            room.release();
+            ended(partition);
+        };
+        // Of a failure nothing is said here: who asks the partition next is told what is wrong.
+        Completion.then(calls.watch(partition, LONG_POLL, this::isOpen), answer -> end.run(), failure -> end.run());
     }
 
     private void ended(TopicPartition partition) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.client.Await;
+import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
@@ -39,14 +40,16 @@ class WatchesTest {
     /** Longer than a test may take. */
     private static final Duration LONG = Duration.ofMinutes(5);
 
+    private static final SimpleConsumerOptions OPTIONS = SimpleConsumerOptions.builder("g")
+            .subscribe("t")
+            .startFrom(StartFrom.earliest())
+            .build();
+
     private final FakeCluster cluster = new FakeCluster(1);
     private final FakeCluster.Topic topic = cluster.createTopic("t", PARTITIONS);
     private final RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
     private final Producer producer = client.producer();
-    private final SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("g")
-            .subscribe("t")
-            .startFrom(StartFrom.earliest())
-            .build());
+    private final SimpleConsumer consumer = client.simpleConsumer(OPTIONS);
     private final List<ReceiveRequest> requests = new CopyOnWriteArrayList<>();
     /** Watches are held here, so that none runs out while a test counts. */
     private final List<CompletableFuture<Void>> gates =
@@ -141,6 +144,29 @@ class WatchesTest {
     }
 
     @Test
+    void watchesLeaveRoomForOtherRequests() {
+        try (RaftMqClient narrow = withRoomForOneWatch()) {
+            CompletableFuture<List<MessageView>> waiting =
+                    narrow.simpleConsumer(OPTIONS).receiveAsync(1, LEASE, LONG);
+            Await.until(
+                    "the others are asked instead", () -> partitionsOf(false).size() >= 3 * PARTITIONS);
+            assertThat(partitionsOf(true)).hasSize(1);
+            int watched = partitionsOf(true).get(0);
+            send((watched + 1) % PARTITIONS, 1);
+            assertThat(waiting.join()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aWatchThatEndsMakesRoomForAnother() {
+        faults = request -> request.getWatch() ? Fault.refuse(ErrorCode.INVALID_ARGUMENT) : null;
+        try (RaftMqClient narrow = withRoomForOneWatch()) {
+            var unused = narrow.simpleConsumer(OPTIONS).receiveAsync(1, LEASE, LONG);
+            Await.until("a second watch", () -> partitionsOf(true).size() >= 2);
+        }
+    }
+
+    @Test
     void oneThatCannotBeAskedHidesNoOther() {
         faults = request -> request.getPartition() == 0 ? Fault.refuse(ErrorCode.INVALID_ARGUMENT) : null;
         CompletableFuture<List<MessageView>> waiting = consumer.receiveAsync(1, LEASE, LONG);
@@ -168,6 +194,12 @@ class WatchesTest {
         consumer.close();
         assertThat(first.join()).isEmpty();
         assertThat(second.join()).isEmpty();
+    }
+
+    private RaftMqClient withRoomForOneWatch() {
+        return RaftMqClient.connect(ClientOptions.builder(cluster.bootstrap())
+                .maxInFlightRequests(7)
+                .build());
     }
 
     /** A receive that has found nothing anywhere; requests are counted from here. */
