@@ -138,8 +138,8 @@ final class ReceiveDecider {
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && budget.isSpent()) {
-            return new Decision.Done<>(
-                    Received.ON_OFFER); // the plans are dropped; the receive that follows makes its own
+            // The plans are dropped; the receive that follows makes its own.
+            return new Decision.Done<>(Received.ON_OFFER);
         }
         Leasing leasing =
                 new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), request.getMember(), time);

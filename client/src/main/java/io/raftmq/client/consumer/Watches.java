@@ -49,9 +49,9 @@ final class Watches {
 
     /** @param room for watches on their way; one that finds none ends at once, so its partition is asked after each pause */
     Watches(LeaseCalls calls, ClientThreads threads, Semaphore room) {
-        this.room = room;
         this.calls = calls;
         this.threads = threads;
+        this.room = room;
     }
 
     synchronized boolean isWatched(TopicPartition partition) {
