@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How a simple consumer waits for several partitions. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a join is deaf to interrupts
 class WatchesTest {
     private static final int PARTITIONS = 3;
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -47,11 +47,12 @@ class WatchesTest {
 
     private final FakeCluster cluster = new FakeCluster(1);
     private final FakeCluster.Topic topic = cluster.createTopic("t", PARTITIONS);
-    private final RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
+    private final RaftMqClient client = RaftMqClient.connect(
+            ClientOptions.builder(cluster.bootstrap()).requestTimeout(LONG).build());
     private final Producer producer = client.producer();
     private final SimpleConsumer consumer = client.simpleConsumer(OPTIONS);
     private final List<ReceiveRequest> requests = new CopyOnWriteArrayList<>();
-    /** Watches are held here, so that none runs out while a test counts. */
+    /** Watches are held here, and the client is patient: none runs out, and wakes a receive that a test wants woken otherwise. */
     private final List<CompletableFuture<Void>> gates =
             Stream.generate(CompletableFuture<Void>::new).limit(PARTITIONS).toList();
 
