@@ -34,6 +34,7 @@ final class Backlog {
                 if (left % 2 == 0) empty.turn();
             }
             Bench.res.put("errors", failed + empty.errors + full.errors);
+            Bench.res.put("neverReceived", empty.neverReceived + full.neverReceived);
             empty.report("empty");
             full.report("full");
             Bench.res.put("backlogSendRatio", Beside.ratio(full.send, empty.send));
@@ -57,7 +58,7 @@ final class Backlog {
     private static final class Side {
         final String topic = Bench.topic();
         final Histogram send = Bench.histo(), received = Bench.histo();
-        long errors;
+        long errors, neverReceived;
 
         private final Driver driver;
         private final int parts;
@@ -84,6 +85,7 @@ final class Backlog {
             Paced paced = new Paced(driver, topic, parts, 1024, Bench.i("rate", 1000), Bench.i("secs", 2), Bench.i("warmSecs", 1));
             paced.measure(receiving);
             errors += paced.errors.get();
+            neverReceived += paced.neverReceived();
             return paced;
         }
 

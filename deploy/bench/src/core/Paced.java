@@ -49,6 +49,7 @@ final class Paced {
         Bench.lat("send", paced.send);
         if (e2e) {
             Bench.res.put("received", paced.got.get());
+            Bench.res.put("neverReceived", paced.neverReceived());
             Bench.lat("e2e", paced.received);
         }
         d.deleteTopic(topic);
@@ -94,6 +95,11 @@ final class Paced {
             while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
             seconds = Bench.end(acked.get());
         }
+    }
+
+    /** Of a run with a receiver: what was acknowledged and never came is in no histogram, and leaves the percentiles looking well. */
+    long neverReceived() {
+        return Math.max(0, acked.get() - got.get());
     }
 
     /** The consumer group must be assigned before the clock starts: a probe of every partition, until all are read. */

@@ -72,7 +72,7 @@ final class Goals {
         return runs.stream()
                 .filter(run -> run.path("peer").asText().equals("raftmq"))
                 .mapToDouble(run -> run.path("errors").asLong() + run.path("failedSends").asLong()
-                        + run.path("neverAnswered").asLong() + run.path("ackedThenLost").asLong()
+                        + run.path("neverAnswered").asLong() + run.path("ackedThenLost").asLong() + run.path("neverReceived").asLong()
                         + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0))
                 .reduce(Double::sum)
                 .orElse(Double.NaN);

@@ -58,6 +58,7 @@ public final class Report {
             new Figure("fullStealS", "with them: CPU seconds that the host took away", false),
             new Figure("restartSeconds", "from a node's start until it serves, s", false),
             new Figure("errors", "failed sends", false),
+            new Figure("neverReceived", "acknowledged and never received", false),
             new Figure("incomplete", "messages that had come when the time was over", true),
             new Figure("duplicates", "messages that came again", false),
             new Figure("serverCpuSPerM", "CPU seconds of all servers a million", false),
