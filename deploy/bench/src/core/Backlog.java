@@ -34,6 +34,7 @@ final class Backlog {
                 if (left % 2 == 0) empty.turn();
             }
             Bench.res.put("errors", failed + empty.errors + full.errors);
+            Bench.res.put("neverAnswered", empty.neverAnswered + full.neverAnswered);
             Bench.res.put("neverReceived", empty.neverReceived + full.neverReceived);
             empty.report("empty");
             full.report("full");
@@ -58,7 +59,7 @@ final class Backlog {
     private static final class Side {
         final String topic = Bench.topic();
         final Histogram send = Bench.histo(), received = Bench.histo();
-        long errors, neverReceived;
+        long errors, neverAnswered, neverReceived;
 
         private final Driver driver;
         private final int parts;
@@ -85,6 +86,7 @@ final class Backlog {
             Paced paced = new Paced(driver, topic, parts, 1024, Bench.i("rate", 1000), Bench.i("secs", 2), Bench.i("warmSecs", 1));
             paced.measure(receiving);
             errors += paced.errors.get();
+            neverAnswered += paced.neverAnswered();
             neverReceived += paced.neverReceived();
             return paced;
         }

@@ -72,15 +72,14 @@ final class Beside {
 
     private static void report(List<Pair> pairs) {
         Histogram alone = Bench.histo(), beside = Bench.histo();
-        long errors = 0;
         List<String> each = new ArrayList<>();
         for (Pair pair : pairs) {
             alone.add(pair.alone.send);
             beside.add(pair.beside.send);
-            errors += pair.alone.errors.get() + pair.beside.errors.get();
+            Bench.add("errors", pair.alone.errors.get() + pair.beside.errors.get());
+            Bench.add("neverAnswered", pair.alone.neverAnswered() + pair.beside.neverAnswered());
             each.add(String.format(Locale.ROOT, "%.1f:%.1f", p99Ms(pair.alone.send), p99Ms(pair.beside.send)));
         }
-        Bench.res.put("errors", errors);
         Bench.lat("alone", alone);
         Bench.lat("beside", beside);
         Bench.res.put("besideRatio", ratio(beside, alone));

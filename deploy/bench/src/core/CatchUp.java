@@ -41,6 +41,7 @@ final class CatchUp {
         try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
             Bench.blast(sender, size, count, Bench.i("threads", 2), Bench.i("inflight", 1024), null, failed);
         }
+        Bench.add("errors", failed.get());
         return count - (int) failed.get();
     }
 

@@ -45,6 +45,7 @@ final class Paced {
         paced.measure(e2e ? Bench.opt : null);
         Bench.res.put("acked", paced.acked.get());
         Bench.res.put("errors", paced.errors.get());
+        Bench.res.put("neverAnswered", paced.neverAnswered());
         Bench.res.put("achievedPerS", paced.acked.get() / paced.seconds);
         Bench.lat("send", paced.send);
         if (e2e) {
@@ -83,10 +84,9 @@ final class Paced {
                 waitUntil(due);
                 boolean counts = n >= from;
                 Driver.Ack ack = e -> {
-                    done.incrementAndGet();
-                    if (!counts) return;
-                    if (e != null) errors.incrementAndGet();
-                    else { acked.incrementAndGet(); send.recordValue(Math.max(0, System.nanoTime() - due)); }
+                    if (counts && e != null) errors.incrementAndGet();
+                    else if (counts) { acked.incrementAndGet(); send.recordValue(Math.max(0, System.nanoTime() - due)); }
+                    done.incrementAndGet(); // last: the counts are read once all are done
                 };
                 try { sender.send(Bench.payload(size, due, n), ack); } catch (Throwable e) { ack.done(e); }
             }
@@ -95,6 +95,11 @@ final class Paced {
             while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
             seconds = Bench.end(acked.get());
         }
+    }
+
+    /** What was sent and neither acknowledged nor refused in the end. */
+    long neverAnswered() {
+        return (long) rate * secs - acked.get() - errors.get();
     }
 
     /** Of a run with a receiver: what was acknowledged and never came is in no histogram, and leaves the percentiles looking well. */

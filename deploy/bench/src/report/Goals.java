@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /**
  * What RaftMQ aims at, held against a run. A ratio is taken within each round, since the machine's speed changes between them,
- * and the median of the rounds decides. A goal that the run did not measure is left out.
+ * and the median of the rounds decides. A goal that the run did not measure is left out. One that lacks a round is not
+ * judged: a measurement that fails is seldom one that would have been good.
  */
 final class Goals {
     static final List<String> HEAD = List.of("what", "goal", "measured", "");
 
+    private static final String NOT_JUDGED = "**not judged**";
     private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
-    private static final String PIPE = "pipe", KAFKA = "kafka", PEERS = "kafka|rocketmq";
+    private static final String RAFTMQ = "raftmq";
+    private static final List<String> PIPE = List.of("pipe"), KAFKA = List.of("kafka"), PEERS = List.of("kafka", "rocketmq");
 
     /** A figure of one round's measurements; NaN if they do not have it. */
     private interface Reading extends ToDoubleFunction<List<JsonNode>> {
@@ -28,22 +32,29 @@ final class Goals {
     /** The measurements that {@code compare} gave this label. */
     private record Workload(String label) {
         Reading ours(String figure) {
-            return round -> values(round, "raftmq", figure).findFirst().orElse(Double.NaN);
+            return round -> values(round, RAFTMQ, figure).findFirst().orElse(Double.NaN);
         }
 
-        Reading overMostOf(String who, String figure) {
-            return ours(figure).over(round -> values(round, who, figure).max().orElse(Double.NaN));
+        Reading overMostOf(List<String> others, String figure) {
+            return ours(figure).over(round -> values(round, others, figure).max().orElse(Double.NaN));
         }
 
-        Reading overLeastOf(String who, String figure) {
-            return ours(figure).over(round -> values(round, who, figure).min().orElse(Double.NaN));
+        Reading overLeastOf(List<String> others, String figure) {
+            return ours(figure).over(round -> values(round, others, figure).min().orElse(Double.NaN));
         }
 
+        private DoubleStream values(List<JsonNode> round, List<String> others, String figure) {
+            return others.stream().flatMapToDouble(who -> values(round, who, figure));
+        }
+
+        /** Nothing of who did not take part. NaN of who failed to give it, for he may have been the best. */
         private DoubleStream values(List<JsonNode> round, String who, String figure) {
-            return round.stream()
-                    .filter(run -> run.path("label").asText().equals(label) && run.path("peer").asText().matches(who))
-                    .filter(run -> run.has(figure))
-                    .mapToDouble(run -> run.path(figure).asDouble());
+            double[] values = runsOf(who, round)
+                    .filter(run -> !failed(run) && run.path("label").asText().equals(label) && run.has(figure))
+                    .mapToDouble(run -> run.path(figure).asDouble())
+                    .toArray();
+            boolean missing = values.length == 0 && runsOf(who, round).anyMatch(Goals::failed);
+            return missing ? DoubleStream.of(Double.NaN) : DoubleStream.of(values);
         }
     }
 
@@ -64,18 +75,33 @@ final class Goals {
         goals.atMost(1000, "leader killed: longest gap, ms", new Workload("leader killed at 1,000 a second").ours("longestGapMs"));
         goals.partitions();
         goals.backlog();
-        goals.atMost(0, "messages that failed or were lost, in all rounds together", round -> mishaps(runs));
+        goals.mishaps(runs);
         return goals.rows;
     }
 
-    private static double mishaps(List<JsonNode> runs) {
-        return runs.stream()
-                .filter(run -> run.path("peer").asText().equals("raftmq"))
-                .mapToDouble(run -> run.path("errors").asLong() + run.path("failedSends").asLong()
-                        + run.path("neverAnswered").asLong() + run.path("ackedThenLost").asLong() + run.path("neverReceived").asLong()
-                        + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0))
-                .reduce(Double::sum)
-                .orElse(Double.NaN);
+    static boolean failed(JsonNode run) {
+        return run.has("failed");
+    }
+
+    private static Stream<JsonNode> runsOf(String who, List<JsonNode> runs) {
+        return runs.stream().filter(run -> run.path("peer").asText().equals(who));
+    }
+
+    /** A measurement of RaftMQ that failed has not counted its messages, so "none" cannot be said then. */
+    private void mishaps(List<JsonNode> runs) {
+        if (runsOf(RAFTMQ, runs).findAny().isPresent()) {
+            long lost = runsOf(RAFTMQ, runs).mapToLong(Goals::failedOrLost).sum();
+            boolean unknown = lost == 0 && runsOf(RAFTMQ, runs).anyMatch(Goals::failed);
+            none("messages that failed or were lost, in all rounds together", lost, unknown ? NOT_JUDGED : verdict(lost == 0));
+        }
+        long failed = runs.stream().filter(Goals::failed).count();
+        none("measurements that failed, of any broker", failed, verdict(failed == 0));
+    }
+
+    private static long failedOrLost(JsonNode run) {
+        return run.path("errors").asLong() + run.path("failedSends").asLong() + run.path("neverAnswered").asLong()
+                + run.path("ackedThenLost").asLong() + run.path("neverReceived").asLong()
+                + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0);
     }
 
     private void throughput() {
@@ -140,7 +166,15 @@ final class Goals {
         if (!measured.values().isEmpty()) {
             boolean reached = moreIsBetter ? measured.median() >= bound : measured.median() <= bound;
             String goal = (moreIsBetter ? "at least " : "at most ") + Spread.number(bound);
-            rows.add(List.of(what, goal, measured.text(), reached ? "reached" : "**missed**"));
+            rows.add(List.of(what, goal, measured.text(), measured.values().size() < rounds.size() ? NOT_JUDGED : verdict(reached)));
         }
+    }
+
+    private void none(String what, long count, String verdict) {
+        rows.add(List.of(what, "none", Long.toString(count), verdict));
+    }
+
+    private static String verdict(boolean reached) {
+        return reached ? "reached" : "**missed**";
     }
 }

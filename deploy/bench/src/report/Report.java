@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Turns the figures of {@code compare} into a table and charts: Report RESULTS SETTINGS MARKDOWN HTML. */
+/** Turns the figures of {@code compare} into a table and charts: Report RESULTS SETTINGS MARKDOWN HTML. Exits with 1 if a measurement failed. */
 public final class Report {
     private record Figure(String key, String title, boolean moreIsBetter) {}
 
@@ -58,6 +58,7 @@ public final class Report {
             new Figure("fullStealS", "with them: CPU seconds that the host took away", false),
             new Figure("restartSeconds", "from a node's start until it serves, s", false),
             new Figure("errors", "failed sends", false),
+            new Figure("neverAnswered", "sends that got no answer", false),
             new Figure("neverReceived", "acknowledged and never received", false),
             new Figure("incomplete", "messages that had come when the time was over", true),
             new Figure("duplicates", "messages that came again", false),
@@ -78,7 +79,7 @@ public final class Report {
     /** What ran -> who -> which figure -> its values. */
     private final Map<String, Map<String, Map<String, List<Double>>>> runs = new LinkedHashMap<>();
 
-    private final List<JsonNode> measured = new ArrayList<>();
+    private final List<JsonNode> all = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
 
     public static void main(String[] files) throws Exception {
@@ -90,10 +91,12 @@ public final class Report {
         String settings = Files.readString(Path.of(files[1])).strip();
         Files.writeString(Path.of(files[2]), report.markdown(settings));
         Files.writeString(Path.of(files[3]), report.html(settings));
+        System.exit(report.failed.isEmpty() ? 0 : 1);
     }
 
     private void add(JsonNode run) {
-        if (run.has("failed")) {
+        all.add(run);
+        if (Goals.failed(run)) {
             failed.add(run.path("peer").asText() + ", round " + run.path("round") + ", " + run.path("label").asText());
             return;
         }
@@ -107,7 +110,6 @@ public final class Report {
             }
         }
         figures.values().forEach(Collections::sort);
-        measured.add(run);
     }
 
     private static String row(List<String> cells) {
@@ -116,7 +118,7 @@ public final class Report {
 
     private String markdown(String settings) {
         StringBuilder text = new StringBuilder("### Goals\n\n" + row(Goals.HEAD) + "|---|---|---|---|\n");
-        Goals.judge(measured).forEach(goal -> text.append(row(goal)));
+        Goals.judge(all).forEach(goal -> text.append(row(goal)));
         text.append('\n');
         runs.forEach((label, peers) -> {
             text.append("### ").append(label).append("\n\n| |");
@@ -162,7 +164,7 @@ public final class Report {
                 + ".raftmq{fill:#2a6f4e}.kafka{fill:#9aa3ad}.rocketmq{fill:#c79a5b}.pipe{fill:#c9ced4}text{font-size:13px}"
                 + "td,th{padding:.1rem .8rem;text-align:left}line{stroke:#222;stroke-width:1.5}</style><h1>Side by side</h1>");
         page.append("<h2>Goals</h2><table><tr><th>").append(String.join("<th>", Goals.HEAD));
-        for (List<String> goal : Goals.judge(measured)) {
+        for (List<String> goal : Goals.judge(all)) {
             page.append("<tr><td>").append(String.join("<td>", goal).replaceAll("\\*\\*([^*]*)\\*\\*", "<b>$1</b>"));
         }
         page.append("</table>");

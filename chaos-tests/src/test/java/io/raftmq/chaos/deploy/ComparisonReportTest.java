@@ -1,0 +1,116 @@
+package io.raftmq.chaos.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The report of {@code deploy/bench/compare}, which the README quotes: it must not call reached what was not seen to be. */
+class ComparisonReportTest {
+    private static final String FEW = "1 KiB, 8 partitions, 256 in flight";
+    private static final String AGAINST_PEERS = "| 256 in flight: rate against the best peer's | at least 4.00 | ";
+    private static final String LOST = "| messages that failed or were lost, in all rounds together | none | ";
+    private static final String FAILED = "| measurements that failed, of any broker | none | ";
+
+    @TempDir
+    static Path classes;
+
+    @TempDir
+    Path out;
+
+    private final List<String> results = new ArrayList<>();
+
+    /** The workloads and RaftMQ's driver, too: no module builds them, and they must keep up with the client. */
+    @BeforeAll
+    static void compile() throws Exception {
+        List<String> words = new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), "-cp", classPath()));
+        for (String room : List.of("report", "core", "pipe", "raftmq")) {
+            try (Stream<Path> sources =
+                    Files.list(Script.DEPLOY.resolve("bench/src").resolve(room))) {
+                sources.map(Path::toString).forEach(words::add);
+            }
+        }
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, said, said, words.toArray(String[]::new));
+        assertThat(exitCode).as("%s", said).isZero();
+    }
+
+    @Test
+    void aRatioIsTakenWithinItsRoundAgainstTheBestPeerAndTheMedianDecides() throws Exception {
+        rates(1, 100, 20, 10);
+        rates(2, 300, 10, 100);
+        rates(3, 90, 20, 10);
+        assertThat(report(0))
+                .contains(
+                        AGAINST_PEERS + "3.00 / **4.50** / 5.00 | reached |",
+                        LOST + "0 | reached |",
+                        FAILED + "0 | reached |")
+                .doesNotContain("128 B");
+    }
+
+    @Test
+    void aRoundInWhichRaftMqFailedIsNotPassedOver() throws Exception {
+        rates(1, 100, 20, 10);
+        result("raftmq", 2, FEW, "\"failed\":\"timed out\",\"msgPerS\":100");
+        result("kafka", 2, FEW, "\"msgPerS\":20");
+        assertThat(report(1))
+                .contains(
+                        AGAINST_PEERS + "5.00 | **not judged** |",
+                        LOST + "0 | **not judged** |",
+                        FAILED + "1 | **missed** |");
+    }
+
+    @Test
+    void theSlowerPeerDoesNotStandInForOneThatFailed() throws Exception {
+        rates(1, 100, 20, 10);
+        result("raftmq", 2, FEW, "\"msgPerS\":100");
+        result("kafka", 2, "whatever else is missing", "\"failed\":true");
+        result("rocketmq", 2, FEW, "\"msgPerS\":10");
+        assertThat(report(1)).contains(AGAINST_PEERS + "5.00 | **not judged** |", LOST + "0 | reached |");
+    }
+
+    @Test
+    void whatRaftMqLostInAnyRoundCountsAndWhatAPeerLostDoesNot() throws Exception {
+        result("raftmq", 1, FEW, "\"errors\":1,\"failedSends\":2,\"neverAnswered\":4");
+        result("raftmq", 2, FEW, "\"ackedThenLost\":8,\"neverReceived\":16,\"count\":100,\"incomplete\":68");
+        result("kafka", 2, FEW, "\"errors\":64");
+        assertThat(report(0)).contains(LOST + "63 | **missed** |");
+    }
+
+    private void rates(int round, int raftMq, int kafka, int rocketMq) {
+        Map.of("raftmq", raftMq, "kafka", kafka, "rocketmq", rocketMq)
+                .forEach((peer, rate) -> result(peer, round, FEW, "\"msgPerS\":" + rate));
+    }
+
+    private void result(String peer, int round, String label, String figures) {
+        results.add("{\"peer\":\"%s\",\"round\":%s,\"label\":\"%s\",%s}".formatted(peer, round, label, figures));
+    }
+
+    private String report(int exitCode) throws Exception {
+        Path markdown = out.resolve("compare.md");
+        Script run = Script.run(
+                Map.of("CLASSPATH", classes + File.pathSeparator + classPath()),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "peers.Report",
+                Files.write(out.resolve("results.jsonl"), results).toString(),
+                Files.writeString(out.resolve("settings"), "settings").toString(),
+                markdown.toString(),
+                out.resolve("compare.html").toString());
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(exitCode);
+        return Files.readString(markdown);
+    }
+
+    private static String classPath() {
+        return System.getProperty("java.class.path");
+    }
+}
