@@ -276,8 +276,9 @@ public enum Setting {
             1,
             100,
             "While producers send, who reads old messages by offset (any consumer but those of shared groups, without a"
-                    + " filter) is held back as long as the machine's processors are busier than this; never for longer"
-                    + " than a quarter of the time in which as many messages come. 100: nobody is held back."),
+                    + " filter) is held back as long as the machine's processors are busier than this, at work or"
+                    + " waiting for a disk; never for longer than a quarter of the time in which as many messages come."
+                    + " 100: nobody is held back."),
     PARTITION_PARKED_POLLS(
             "partition.parked-polls",
             ValueKind.INTEGER,

@@ -41,7 +41,7 @@ public final class CatchUpPace {
 
     /**
      * @param maxPercent how busy readers of old messages may make the processors, {@link #OFF} = as they like
-     * @param processorLoad of the machine since it was asked for last, 0 to 1; below 0 if unknown
+     * @param processorLoad see {@link ProcessorLoad}
      */
     public CatchUpPace(int maxPercent, DoubleSupplier processorLoad, LongSupplier monotonicNanos) {
         this.busyEnough = maxPercent / 100.0;

@@ -1,6 +1,5 @@
 package io.raftmq.broker.request;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetaApi;
@@ -11,6 +10,7 @@ import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.quota.CatchUpPace;
 import io.raftmq.broker.quota.LeaderShares;
+import io.raftmq.broker.quota.ProcessorLoad;
 import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.runtime.BrokerCounters;
 import io.raftmq.broker.runtime.Partitions;
@@ -18,7 +18,6 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.meta.runtime.MetadataService;
-import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -70,8 +69,8 @@ public final class Handlers {
         CompiledFilters filters = new CompiledFilters();
         GroupFilters groupFilters = new GroupFilters(filters, meta::image);
         PartitionLookup lookup = new PartitionLookup(partitions, meta::image);
-        OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        CatchUpPace pace = new CatchUpPace(config.limits().catchUpCpuPercent(), machine::getCpuLoad, monotonicNanos);
+        CatchUpPace pace =
+                new CatchUpPace(config.limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), monotonicNanos);
         FlowControl flow =
                 new FlowControl(quotas, meta::image, new LeaderShares(meta::image, config::nodeId), pace, counters);
         table.put(ApiKey.PRODUCE, new ProduceHandler(lookup, diskAdmits, flow, counters, monotonicNanos));
