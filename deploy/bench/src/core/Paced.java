@@ -1,6 +1,7 @@
 package peers;
 
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -61,13 +62,14 @@ final class Paced {
         int total = rate * (secs + warm), from = rate * warm;
         boolean e2e = receiving != null;
         AtomicLong probes = new AtomicLong(), warmed = new AtomicLong(), done = new AtomicLong();
+        BitSet seen = new BitSet(e2e ? total : 0);
         Driver.Receiver receiver = !e2e ? null : driver.receiver(topic, receiving, body -> {
             long now = System.nanoTime();
             ByteBuffer b = ByteBuffer.wrap(body);
             long stamp = b.getLong(), seq = b.getLong();
             if (seq == PROBE) probes.incrementAndGet();
             if (seq == Warm.SEQUENCE) warmed.incrementAndGet();
-            if (seq >= from) {
+            if (seq >= from && firstTime(seen, (int) seq)) {
                 received.recordValue(Math.max(0, now - stamp));
                 got.incrementAndGet();
             }
@@ -94,6 +96,15 @@ final class Paced {
             long stop = System.nanoTime() + 20_000_000_000L;
             while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
             seconds = Bench.end(acked.get());
+        }
+    }
+
+    /** A message that comes twice must not make up for one that never does. */
+    private static boolean firstTime(BitSet seen, int seq) {
+        synchronized (seen) {
+            boolean first = !seen.get(seq);
+            seen.set(seq);
+            return first;
         }
     }
 
