@@ -94,8 +94,9 @@ final class Goals {
             boolean unknown = lost == 0 && runsOf(RAFTMQ, runs).anyMatch(Goals::failed);
             none("messages that failed or were lost, in all rounds together", lost, unknown ? NOT_JUDGED : verdict(lost == 0));
         }
-        long failed = runs.stream().filter(Goals::failed).count();
-        none("measurements that failed, of any broker", failed, verdict(failed == 0));
+        // Not the records: a measurement that fails leaves one of its own and one of its process.
+        long failed = runs.stream().filter(Goals::failed).map(run -> List.of(run.path("peer"), run.path("round"))).distinct().count();
+        none("rounds of any broker in which a measurement failed", failed, verdict(failed == 0));
     }
 
     private static long failedOrLost(JsonNode run) {

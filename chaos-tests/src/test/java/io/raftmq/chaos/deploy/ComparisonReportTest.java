@@ -20,7 +20,7 @@ class ComparisonReportTest {
     private static final String FEW = "1 KiB, 8 partitions, 256 in flight";
     private static final String AGAINST_PEERS = "| 256 in flight: rate against the best peer's | at least 4.00 | ";
     private static final String LOST = "| messages that failed or were lost, in all rounds together | none | ";
-    private static final String FAILED = "| measurements that failed, of any broker | none | ";
+    private static final String FAILED = "| rounds of any broker in which a measurement failed | none | ";
 
     @TempDir
     static Path classes;
@@ -62,6 +62,7 @@ class ComparisonReportTest {
     void aRoundInWhichRaftMqFailedIsNotPassedOver() throws Exception {
         rates(1, 100, 20, 10);
         result("raftmq", 2, FEW, "\"failed\":\"timed out\",\"msgPerS\":100");
+        result("raftmq", 2, "whatever else is missing", "\"failed\":true");
         result("kafka", 2, FEW, "\"msgPerS\":20");
         assertThat(report(1))
                 .contains(
