@@ -20,5 +20,8 @@ timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP"
   -Duser.home="$PEERS_HOME/client" -Drocketmq.client.logRoot="$PEERS_HOME/client/logs" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
   -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$peer:$jars/*:$histograms" $main \
-  peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null ||
+  peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null &
+# timeout has a process group of its own, which a terminal's Ctrl-C does not reach; what it is told, it passes on to all in it.
+trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT
+wait $! ||
   { echo "  $peer: a measurement failed; its last words:" >&2 && tail -5 "$PEERS_HOME/client/last-$peer.err" >&2 && exit 1; }

@@ -17,6 +17,8 @@ final class Paced {
 
     private static final int PROBE = -1;
 
+    private static final int REHEARSAL_SECS = 5;
+
     final Histogram send = Bench.histo(), received = Bench.histo();
     final AtomicLong acked = new AtomicLong(), errors = new AtomicLong(), got = new AtomicLong();
     double seconds;
@@ -59,44 +61,54 @@ final class Paced {
 
     /** Sends, and receives if there are options for a receiver, which is warmed up first. */
     void measure(Map<String, String> receiving) throws Exception {
-        int total = rate * (secs + warm), from = rate * warm;
         boolean e2e = receiving != null;
-        AtomicLong probes = new AtomicLong(), warmed = new AtomicLong(), done = new AtomicLong();
-        BitSet seen = new BitSet(e2e ? total : 0);
+        AtomicLong probes = new AtomicLong(), warmed = new AtomicLong();
+        BitSet seen = new BitSet(e2e ? rate * secs : 0);
         Driver.Receiver receiver = !e2e ? null : driver.receiver(topic, receiving, body -> {
             long now = System.nanoTime();
             ByteBuffer b = ByteBuffer.wrap(body);
             long stamp = b.getLong(), seq = b.getLong();
             if (seq == PROBE) probes.incrementAndGet();
             if (seq == Warm.SEQUENCE) warmed.incrementAndGet();
-            if (seq >= from && firstTime(seen, (int) seq)) {
+            if (seq >= 0 && firstTime(seen, (int) seq)) {
                 received.recordValue(Math.max(0, now - stamp));
                 got.incrementAndGet();
             }
         });
         try (receiver; Driver.Sender sender = driver.sender(topic, Bench.opt)) {
-            if (e2e) awaitAssigned(sender, probes);
-            long sent = e2e ? Warm.up(sender, size) : 0;
-            for (int k = 0; e2e && warmed.get() < sent && k < 6000; k++) Thread.sleep(10);
-            long t0 = System.nanoTime() + 50_000_000L;
-            long step = rate > ONE_BY_ONE ? 1_000_000L : 1;
-            for (int n = 0; n < total; n++) {
-                if (n == from) Bench.begin();
-                long due = t0 + (long) n * 1_000_000_000L / rate / step * step;
-                waitUntil(due);
-                boolean counts = n >= from;
-                Driver.Ack ack = e -> {
-                    if (counts && e != null) errors.incrementAndGet();
-                    else if (counts) { acked.incrementAndGet(); send.recordValue(Math.max(0, System.nanoTime() - due)); }
-                    done.incrementAndGet(); // last: the counts are read once all are done
-                };
-                try { sender.send(Bench.payload(size, due, n), ack); } catch (Throwable e) { ack.done(e); }
+            if (e2e) {
+                awaitAssigned(sender, probes);
+                long sent = Warm.up(sender, size);
+                for (int k = 0; warmed.get() < sent && k < 6000; k++) Thread.sleep(10);
+                // A reader that waits for each message takes other ways through a broker than one that runs after many.
+                Warm.until(() -> stream(sender, REHEARSAL_SECS, 0, e2e));
             }
-            sender.flush();
-            long stop = System.nanoTime() + 20_000_000_000L;
-            while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
+            stream(sender, warm, secs, e2e);
             seconds = Bench.end(acked.get());
         }
+    }
+
+    /** Sends for so long unmeasured and then for so long measured, and waits drainSecs= at most for what is on its way. */
+    private void stream(Driver.Sender sender, int unmeasuredSecs, int measuredSecs, boolean e2e) throws Exception {
+        int from = rate * unmeasuredSecs, total = from + rate * measuredSecs;
+        AtomicLong done = new AtomicLong();
+        long t0 = System.nanoTime() + 50_000_000L;
+        long step = rate > ONE_BY_ONE ? 1_000_000L : 1;
+        for (int n = 0; n < total; n++) {
+            if (n == from) Bench.begin();
+            long due = t0 + (long) n * 1_000_000_000L / rate / step * step;
+            waitUntil(due);
+            boolean counts = n >= from;
+            Driver.Ack ack = e -> {
+                if (counts && e != null) errors.incrementAndGet();
+                else if (counts) { acked.incrementAndGet(); send.recordValue(Math.max(0, System.nanoTime() - due)); }
+                done.incrementAndGet(); // last: the counts are read once all are done
+            };
+            try { sender.send(Bench.payload(size, due, counts ? n - from : Warm.SEQUENCE), ack); } catch (Throwable e) { ack.done(e); }
+        }
+        sender.flush();
+        long stop = System.nanoTime() + Bench.i("drainSecs", 20) * 1_000_000_000L;
+        while ((done.get() < total || (e2e && got.get() < acked.get())) && System.nanoTime() < stop) Thread.sleep(5);
     }
 
     /** A message that comes twice must not make up for one that never does. */

@@ -2,15 +2,11 @@ package io.raftmq.chaos.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,16 +29,7 @@ class ComparisonReportTest {
     /** The workloads and RaftMQ's driver, too: no module builds them, and they must keep up with the client. */
     @BeforeAll
     static void compile() throws Exception {
-        List<String> words = new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), "-cp", classPath()));
-        for (String room : List.of("report", "core", "pipe", "raftmq")) {
-            try (Stream<Path> sources =
-                    Files.list(Script.DEPLOY.resolve("bench/src").resolve(room))) {
-                sources.map(Path::toString).forEach(words::add);
-            }
-        }
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, said, said, words.toArray(String[]::new));
-        assertThat(exitCode).as("%s", said).isZero();
+        BenchBuild.of(classes, "report", "core", "pipe", "raftmq");
     }
 
     @Test
@@ -99,19 +86,14 @@ class ComparisonReportTest {
 
     private String report(int exitCode) throws Exception {
         Path markdown = out.resolve("compare.md");
-        Script run = Script.run(
-                Map.of("CLASSPATH", classes + File.pathSeparator + classPath()),
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "peers.Report",
-                Files.write(out.resolve("results.jsonl"), results).toString(),
-                Files.writeString(out.resolve("settings"), "settings").toString(),
-                markdown.toString(),
-                out.resolve("compare.html").toString());
+        Script run = new BenchBuild(classes)
+                .run(
+                        "peers.Report",
+                        Files.write(out.resolve("results.jsonl"), results).toString(),
+                        Files.writeString(out.resolve("settings"), "settings").toString(),
+                        markdown.toString(),
+                        out.resolve("compare.html").toString());
         assertThat(run.exitCode()).as(run.output()).isEqualTo(exitCode);
         return Files.readString(markdown);
-    }
-
-    private static String classPath() {
-        return System.getProperty("java.class.path");
     }
 }

@@ -1,0 +1,53 @@
+package io.raftmq.chaos.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a paced run of {@code deploy/bench} counts: a message that went missing is in no percentile, so it must be in a count. */
+class PacedRunTest {
+    private static final String HUNDRED_MESSAGES =
+            "peers.Bench peers.FaultyDriver mode=paced rate=100 secs=1 warmSecs=1 drainSecs=0 ";
+
+    @TempDir
+    static Path classes;
+
+    @BeforeAll
+    static void compile() throws Exception {
+        BenchBuild.of(
+                classes,
+                "core",
+                Path.of("src/test/resources/bench").toAbsolutePath().toString());
+    }
+
+    @Test
+    void whatWarmsUpIsNotCounted() throws Exception {
+        assertThat(figures("upSecs=1"))
+                .contains(
+                        "\"acked\":100,",
+                        "\"errors\":0,",
+                        "\"neverAnswered\":0,",
+                        "\"received\":100,",
+                        "\"neverReceived\":0,");
+    }
+
+    @Test
+    void everyFaultIsCountedAndADuplicateMakesUpForNone() throws Exception {
+        assertThat(figures("upSecs=0 lose=0 repeat=20 refuse=30 ignore=99"))
+                .contains(
+                        "\"acked\":98,",
+                        "\"errors\":1,",
+                        "\"neverAnswered\":1,",
+                        "\"received\":97,",
+                        "\"neverReceived\":1,");
+    }
+
+    private static String figures(String options) throws Exception {
+        Script run = new BenchBuild(classes).run((HUNDRED_MESSAGES + options).split(" "));
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        return run.output();
+    }
+}
