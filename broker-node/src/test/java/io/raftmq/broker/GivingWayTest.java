@@ -6,6 +6,8 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +49,38 @@ class GivingWayTest {
                 return batches < 12;
             });
         }
+    }
+
+    /** A node that took its machine for idle would raise the pace with each answer, and never come back to the slowest. */
+    @Test
+    void thePaceStaysTheSlowestOnABusyMachine(@TempDir Path dir) throws Exception {
+        ExecutorService others = keepATenthOfTheProcessorsBusy();
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
+            long old = node.createTopic("old");
+            long busy = node.createTopic("busy");
+            node.produce(old, new byte[512 << 10]);
+            double secondsAtTheSlowest = 0.125;
+            Nodes.await("an answer was held back for as long as can be, after a second of pauses", () -> {
+                double before = heldBack(node);
+                node.produce(busy, new byte[1]);
+                fetch(node, old, 0);
+                return before > 1 && heldBack(node) - before >= secondsAtTheSlowest;
+            });
+        } finally {
+            others.shutdownNow();
+        }
+    }
+
+    private static ExecutorService keepATenthOfTheProcessorsBusy() {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i += 10) {
+            threads.execute(() -> {
+                while (!Thread.interrupted()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        return threads;
     }
 
     private static WireProbe.Reply fetch(SingleNode node, long topic, int maxWaitMs) throws Exception {
