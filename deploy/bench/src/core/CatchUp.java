@@ -3,17 +3,26 @@ package peers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /** Stored messages, read from their start by one new group after the other. Readers differ by their turn, for caches fill. */
 final class CatchUp {
     private static final int WARMING_READERS = 20;
 
-    private record Reader(double secondsPerMessage, double serverCpuSPerM, double compilingS) {}
+    /** What tells one reader's turn from another's; each is reported as a list, under its name. */
+    private static final List<String> OF_EACH = List.of("seconds", "serverCpuS", "clientCpuS", "compilingS", "stealS", "diskReadGB");
+
+    private record Reader(double secondsPerMessage, Map<String, Object> figures) {
+        double figure(String name) { return (Double) figures.get(name); }
+        double serverCpuSPerM() { return figure("serverCpuSPerM"); }
+        double compilingS() { return figure("compilingS"); }
+    }
 
     static void run(Driver d) throws Exception {
         int parts = Bench.i("parts", 8), size = Bench.i("size", 1024), count = Bench.i("count", 1_000_000);
@@ -59,7 +68,7 @@ final class CatchUp {
             double seconds = (System.nanoTime() - begin) / 1e9;
             long messages = Math.max(1, got.get());
             Bench.end(messages);
-            return new Reader(seconds / messages, (Double) Bench.res.get("serverCpuSPerM"), (Double) Bench.res.get("compilingS"));
+            return new Reader(seconds / messages, Map.copyOf(Bench.res));
         }
     }
 
@@ -73,6 +82,8 @@ final class CatchUp {
         report("first", readers.subList(0, 1));
         if (readers.size() > 1) report("second", readers.subList(1, 2));
         report("all", readers);
+        for (String name : OF_EACH)
+            Bench.res.put(name + "ByTurn", readers.stream().map(reader -> String.format(Locale.ROOT, "%.2f", reader.figure(name))).collect(Collectors.joining(" ")));
     }
 
     private static void report(String who, List<Reader> readers) {

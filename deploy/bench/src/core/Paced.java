@@ -95,7 +95,7 @@ final class Paced {
         long t0 = System.nanoTime() + 50_000_000L;
         long step = rate > ONE_BY_ONE ? 1_000_000L : 1;
         for (int n = 0; n < total; n++) {
-            if (n == from) Bench.begin();
+            if (n == from) t0 += Bench.begin();
             long due = t0 + (long) n * 1_000_000_000L / rate / step * step;
             waitUntil(due);
             boolean counts = n >= from;
