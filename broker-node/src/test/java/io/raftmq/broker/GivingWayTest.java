@@ -71,6 +71,32 @@ class GivingWayTest {
         }
     }
 
+    @Test
+    void readersShareTheSlowestPace(@TempDir Path dir) throws Exception {
+        ExecutorService others = keepATenthOfTheProcessorsBusy();
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
+            long old = node.createTopic("old");
+            long busy = node.createTopic("busy");
+            node.produce(old, new byte[512 << 10]);
+            int readers = 3;
+            double secondsForOneAloneAtMost = 0.126;
+            byte[] request = SingleNode.fetching(old, 0, 1 << 20).toByteArray();
+            Nodes.await("readers were held back for longer together than each can be alone", () -> {
+                double before = heldBack(node);
+                node.produce(busy, new byte[1]);
+                for (int reader = 0; reader < readers; reader++) {
+                    node.probe.send(WireProbe.frame(ApiKey.FETCH.id(), 0, reader, request, new byte[0]));
+                }
+                for (int reader = 0; reader < readers; reader++) {
+                    assertThat(SingleNode.bodies(node.probe.read())).hasSize(1);
+                }
+                return heldBack(node) - before > readers * secondsForOneAloneAtMost;
+            });
+        } finally {
+            others.shutdownNow();
+        }
+    }
+
     private static ExecutorService keepATenthOfTheProcessorsBusy() {
         ExecutorService threads = Executors.newCachedThreadPool();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i += 10) {

@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
  * How fast readers of old messages go while others send. Reading on as fast as they can, they would take every processor to the
  * last, and each send would wait for one at every step of its way. So each of them pauses between two answers, for so long that
  * the processors keep some time to themselves: the pace rises while they are less busy than they may be, and falls while they are
- * busier. Nobody is held back when nobody sends, and nobody for longer than a quarter of the time in which as many messages come to
+ * busier. The pace is the node's, and those who pause share it: senders feel the sum, whether it is one reader's or a hundred's.
+ * Nobody is held back when nobody sends, and nobody for longer than a quarter of the time in which as many messages come to
  * the partition: who is not faster than they would never catch up. Thread-safe.
  */
 public final class CatchUpPace {
@@ -25,9 +26,9 @@ public final class CatchUpPace {
     /** Who waits for longer could take the node for dead. */
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Bytes a second, for each reader in each partition. */
+    /** Bytes a second, for all readers of the node together. */
     private static final double SLOWEST = 4 << 20;
-
+    /** Bytes a second, for each reader in each partition: who may have so much is not held back. */
     private static final double FASTEST = 128 << 20;
     /** By how much the pace changes at each look for each percent that the processors are off the mark, in percent. */
     private static final double GAIN = 1.5;
@@ -36,6 +37,7 @@ public final class CatchUpPace {
     private final DoubleSupplier processorLoad;
     private final LongSupplier monotonicNanos;
     private final AtomicLong lookedNanos;
+    private final HeldReaders held = new HeldReaders();
     private volatile long sentNanos;
     private volatile double bytesPerSecond = SLOWEST;
 
@@ -70,6 +72,7 @@ public final class CatchUpPace {
         if (busyEnough >= 1 || now - sentNanos >= SENDING_NANOS) {
             return 0;
         }
+        int readers = held.count(now) + 1;
         long looked = lookedNanos.get();
         if (now - looked >= LOOK_NANOS && lookedNanos.compareAndSet(looked, now)) {
             double load = processorLoad.getAsDouble();
@@ -77,19 +80,26 @@ public final class CatchUpPace {
                 bytesPerSecond = SLOWEST;
                 return 0;
             }
-            adapt(load);
+            adapt(load, readers);
         }
-        double pace = bytesPerSecond;
-        if (pace >= FASTEST) {
+        double share = bytesPerSecond / readers;
+        if (share >= FASTEST) {
             return 0;
         }
-        double seconds = Math.min(bytes / pace, messages / (4 * arrivingPerSecond));
+        double seconds = Math.min(bytes / share, messages / (4 * arrivingPerSecond));
         long pause = (long) Math.min(LONGEST_PAUSE_NANOS, seconds * 1e9);
         return pause < SHORTEST_PAUSE_NANOS ? 0 : pause;
     }
 
-    private void adapt(double load) {
+    /** A reader pauses for so long from now on, nanoseconds; until then the others' shares are smaller. */
+    public void pauses(long nanos) {
+        if (nanos > 0) {
+            held.add(monotonicNanos.getAsLong(), nanos);
+        }
+    }
+
+    private void adapt(double load, int readers) {
         double pace = bytesPerSecond * Math.exp(GAIN * (busyEnough - load));
-        bytesPerSecond = Math.max(SLOWEST, Math.min(FASTEST, pace));
+        bytesPerSecond = Math.max(SLOWEST, Math.min(FASTEST * readers, pace));
     }
 }

@@ -78,6 +78,7 @@ final class FlowControl {
             return new Pause(0, batches.size());
         }
         Pause pause = Pause.before(batches.size(), first -> pauseNanos(leader, batches.subList(0, first)));
+        pace.pauses(pause.nanos());
         counters.heldBack(pause.nanos());
         return pause;
     }

@@ -55,6 +55,33 @@ class CatchUpPaceTest {
     }
 
     @Test
+    void thoseWhoPauseShareThePace() {
+        after(100);
+        pause();
+        pace.pauses(10 * MS);
+        pace.pauses(20 * MS);
+        pace.pauses(0);
+        assertThat(pause()).as("one of three").isEqualTo(750 * MS);
+        after(10);
+        assertThat(pause()).as("one of two").isEqualTo(500 * MS);
+        after(10);
+        assertThat(pause()).as("alone").isEqualTo(250 * MS);
+    }
+
+    @Test
+    void manyReadersAreFreeWhileThereIsRoom() {
+        load = 0.2;
+        for (int reader = 0; reader < 20; reader++) {
+            pace.pauses(10_000 * MS);
+        }
+        for (int look = 0; look < 15; look++) {
+            after(100);
+            pause();
+        }
+        assertThat(pause()).isZero();
+    }
+
+    @Test
     void whoReadsIsFasterThanWhatComes() {
         after(100);
         pause();
