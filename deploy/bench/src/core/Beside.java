@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
  * with the reader of another, full topic beside them. The turns are short and go A B B A, and each pair of them has a topic that is
  * deleted after it: so what the machine does meanwhile befalls both sides alike, and the disk need not keep what all turns wrote.
  * The reader has a client of its own, as a consumer of Kafka always has.
- * Options: count= (stored messages), secs= and warmSecs= (of a turn), pairs=
+ * Options: count= and readParts= (stored messages and their partitions), secs= and warmSecs= (of a turn), pairs=
  */
 final class Beside {
     private static final int IN_FLIGHT = 4096;
@@ -18,7 +18,7 @@ final class Beside {
     private record Pair(Paced alone, Paced beside) {}
 
     private final Driver driver;
-    private final int parts = Bench.i("parts", 8), size = Bench.i("size", 1024);
+    private final int parts = Bench.i("parts", 8), readParts = Bench.i("readParts", parts), size = Bench.i("size", 1024);
     private final int secs = Bench.i("secs", 2), warm = Bench.i("warmSecs", 1);
 
     private Beside(Driver driver) {
@@ -31,7 +31,7 @@ final class Beside {
 
     private void measure() throws Exception {
         String full = Bench.topic();
-        int stored = CatchUp.store(driver, full, parts, size, Bench.i("count", 1_000_000));
+        int stored = CatchUp.store(driver, full, readParts, size, Bench.i("count", 1_000_000));
         double most = most();
         int rate = (int) (most / 2);
         List<Pair> pairs = new ArrayList<>();
@@ -42,6 +42,7 @@ final class Beside {
             Bench.res.put("readPerS", reader.perSecond());
         }
         Bench.shape(parts, size);
+        Bench.res.put("readParts", readParts);
         Bench.res.put("mostPerS", most);
         Bench.res.put("rate", rate);
         report(pairs);

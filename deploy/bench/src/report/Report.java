@@ -37,6 +37,7 @@ public final class Report {
             new Figure("besideP99ms", "... with readers beside, p99 ms", false),
             new Figure("besideRatio", "... against without", false),
             new Figure("middlePairRatio", "... in the middle pair of turns", false),
+            new Figure("readParts", "partitions that those readers read", true),
             new Figure("readPerS", "messages a second to those readers", true),
             new Figure("createMs", "until all partitions have a leader, ms", false),
             new Figure("firstMsgEachMs", "... and each has acknowledged a message, ms", false),
