@@ -65,7 +65,7 @@ final class Beside {
         driver.createTopic(topic, parts);
         Pair pair = new Pair(new Paced(driver, topic, parts, size, rate, secs, warm), new Paced(driver, topic, parts, size, rate, secs, warm));
         if (aloneFirst) pair.alone.measure(null);
-        reader.readDuring(() -> pair.beside.measure(null));
+        reader.readDuring(warm, () -> pair.beside.measure(null));
         if (!aloneFirst) pair.alone.measure(null);
         driver.deleteTopic(topic);
         return pair;
