@@ -59,7 +59,7 @@ class GivingWayTest {
             long old = node.createTopic("old");
             long busy = node.createTopic("busy");
             node.produce(old, new byte[512 << 10]);
-            double secondsAtTheSlowest = 0.125;
+            double secondsAtTheSlowest = 0.0625;
             Nodes.await("an answer was held back for as long as can be, after a second of pauses", () -> {
                 double before = heldBack(node);
                 node.produce(busy, new byte[1]);
@@ -79,7 +79,7 @@ class GivingWayTest {
             long busy = node.createTopic("busy");
             node.produce(old, new byte[512 << 10]);
             int readers = 3;
-            double secondsForOneAloneAtMost = 0.126;
+            double secondsForOneAloneAtMost = 0.063;
             byte[] request = SingleNode.fetching(old, 0, 1 << 20).toByteArray();
             Nodes.await("readers were held back for longer together than each can be alone", () -> {
                 double before = heldBack(node);

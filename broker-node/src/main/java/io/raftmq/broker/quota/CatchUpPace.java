@@ -27,7 +27,7 @@ public final class CatchUpPace {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Bytes a second, for all readers of the node together. */
-    private static final double SLOWEST = 4 << 20;
+    private static final double SLOWEST = 8 << 20;
     /** Bytes a second, for each reader in each partition: who may have so much is not held back. */
     private static final double FASTEST = 128 << 20;
     /** By how much the pace changes at each look for each percent that the processors are off the mark, in percent. */

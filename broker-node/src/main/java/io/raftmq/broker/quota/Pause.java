@@ -12,7 +12,7 @@ import java.util.function.IntToLongFunction;
  */
 public record Pause(long nanos, int batches) {
     /** At the slowest pace that is a mebibyte. */
-    private static final long EVEN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long EVEN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
     /**
      * @param batches that the reader could have

@@ -51,7 +51,7 @@ class CatchUpPaceTest {
         assertThat(pause()).isZero();
         after(10_100);
         assertThat(pause()).as("the first after a break").isZero();
-        assertThat(pause()).as("the others begin slowly").isEqualTo(250 * MS);
+        assertThat(pause()).as("the others begin slowly").isEqualTo(125 * MS);
     }
 
     @Test
@@ -61,11 +61,11 @@ class CatchUpPaceTest {
         pace.pauses(10 * MS);
         pace.pauses(20 * MS);
         pace.pauses(0);
-        assertThat(pause()).as("one of three").isEqualTo(750 * MS);
+        assertThat(pause()).as("one of three").isEqualTo(375 * MS);
         after(10);
-        assertThat(pause()).as("one of two").isEqualTo(500 * MS);
+        assertThat(pause()).as("one of two").isEqualTo(250 * MS);
         after(10);
-        assertThat(pause()).as("alone").isEqualTo(250 * MS);
+        assertThat(pause()).as("alone").isEqualTo(125 * MS);
     }
 
     @Test
@@ -85,7 +85,7 @@ class CatchUpPaceTest {
     void whoReadsIsFasterThanWhatComes() {
         after(100);
         pause();
-        assertThat(pace.pauseNanos(MESSAGES, BYTES, 10)).isEqualTo(250 * MS);
+        assertThat(pace.pauseNanos(MESSAGES, BYTES, 10)).isEqualTo(125 * MS);
         assertThat(pace.pauseNanos(MESSAGES, BYTES, 5_000)).isEqualTo(50 * MS);
     }
 

@@ -11,12 +11,12 @@ class PauseTest {
     @Test
     void whatIsSoonDueComesWhole() {
         assertThat(Pause.before(10, first -> 0)).isEqualTo(new Pause(0, 10));
-        assertThat(Pause.before(10, first -> first * 25 * MS)).isEqualTo(new Pause(250 * MS, 10));
+        assertThat(Pause.before(5, first -> first * 25 * MS)).isEqualTo(new Pause(125 * MS, 5));
     }
 
     @Test
     void aLongPauseIsShortenedWithItsAnswer() {
-        assertThat(Pause.before(10, first -> first * 100 * MS)).isEqualTo(new Pause(200 * MS, 2));
+        assertThat(Pause.before(10, first -> first * 50 * MS)).isEqualTo(new Pause(100 * MS, 2));
     }
 
     @Test
