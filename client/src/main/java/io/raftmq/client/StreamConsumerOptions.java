@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxPollMessages that one poll returns; default 1,000
  * @param fetchBytes that one request asks for at most; default 2 MiB. A consumer of many partitions asks for less: they
  *     share 16 MiB, down to 1 MiB each
- * @param prefetchBytes per partition, read ahead and not yet polled; default 4 MiB
+ * @param prefetchBytes a partition asks for no more while so much is read ahead and not yet polled, so it holds that and one answer at
+ *     most; more than eight partitions share eight times as much; default 4 MiB
  * @param interceptors see each message; default none
  */
 public record StreamConsumerOptions(
