@@ -17,7 +17,7 @@ final class Paced {
 
     private static final int PROBE = -1;
 
-    private static final int REHEARSAL_SECS = 5;
+    private static final int REHEARSAL_SECS = 10;
 
     final Histogram send = Bench.histo(), received = Bench.histo();
     final AtomicLong acked = new AtomicLong(), errors = new AtomicLong(), got = new AtomicLong();
@@ -81,7 +81,7 @@ final class Paced {
                 long sent = Warm.up(sender, size);
                 for (int k = 0; warmed.get() < sent && k < 6000; k++) Thread.sleep(10);
                 // A reader that waits for each message takes other ways through a broker than one that runs after many.
-                Warm.until(() -> stream(sender, REHEARSAL_SECS, 0, e2e));
+                Warm.rehearse(() -> stream(sender, REHEARSAL_SECS, 0, e2e));
             }
             stream(sender, warm, secs, e2e);
             seconds = Bench.end(acked.get());

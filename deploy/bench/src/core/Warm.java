@@ -11,6 +11,8 @@ final class Warm {
 
     /** Compilers rest that use less than so much of a core. */
     private static final double REST = 0.06;
+    /** For a p99 that is not enough: Kafka's was 20 ms while they used that much, and 12 ms once they used a quarter of it. */
+    private static final double DEEP_REST = 0.03;
     /** Compilers count calls, and a disk counts bytes: a fast broker's would be worn out before anything is measured. */
     private static final int MOST_BYTES_A_STEP = 32 << 20;
     private static final int[] ON_THEIR_WAY = {1, 16, 256, 4096};
@@ -28,7 +30,7 @@ final class Warm {
             String topic = Bench.topic();
             d.createTopic(topic, Bench.i("parts", 8));
             try (Driver.Sender sender = d.sender(topic, Bench.opt)) {
-                for (int turn = 0; turn < 3; turn++) rest = restDuring(Bench.pids.values(), () -> turn(sender, Bench.i("size", 1024), new AtomicLong()));
+                for (int turn = 0; turn < 3; turn++) rest = compiling(Bench.pids.values(), () -> turn(sender, Bench.i("size", 1024), new AtomicLong())) < REST;
             }
             d.deleteTopic(topic);
         }
@@ -45,15 +47,25 @@ final class Warm {
 
     /** Does the work until the compilers of this client and the brokers rest, in turns that begin within upSecs=. */
     static void until(Work work) throws Exception {
-        List<Long> all = Bench.allJvms();
-        for (long end = System.nanoTime() + Bench.i("upSecs", 15) * 1_000_000_000L; System.nanoTime() < end && !restDuring(all, work); ) { }
+        until(work, REST, Bench.i("upSecs", 15));
     }
 
-    private static boolean restDuring(Collection<Long> jvms, Work work) throws Exception {
+    /** The same for a paced stream, which makes few calls and is judged by its tail: to a deeper rest, in six times as long at most. */
+    static void rehearse(Work stream) throws Exception {
+        until(stream, DEEP_REST, 6 * Bench.i("upSecs", 15));
+    }
+
+    private static void until(Work work, double rest, int mostSecs) throws Exception {
+        List<Long> all = Bench.allJvms();
+        for (long end = System.nanoTime() + mostSecs * 1_000_000_000L; System.nanoTime() < end && compiling(all, work) >= rest; ) { }
+    }
+
+    /** Does the work, and answers how much of a core the compilers used meanwhile. */
+    private static double compiling(Collection<Long> jvms, Work work) throws Exception {
         long begin = System.nanoTime();
         double before = Proc.compilers(jvms);
         work.run();
-        return Proc.compilers(jvms) - before < REST * (System.nanoTime() - begin) / 1e9;
+        return (Proc.compilers(jvms) - before) / ((System.nanoTime() - begin) / 1e9);
     }
 
     /** Sends with one, some and many messages on their way, each for a second at most. */

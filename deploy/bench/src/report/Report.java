@@ -77,11 +77,15 @@ public final class Report {
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
             "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
 
+    /** Who is measured while compilers use more of a core than this is not seen at his best, least of all in his p99. */
+    private static final double WARM = 0.2;
+
     /** What ran -> who -> which figure -> its values. */
     private final Map<String, Map<String, Map<String, List<Double>>>> runs = new LinkedHashMap<>();
 
     private final List<JsonNode> all = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
+    private final List<String> cold = new ArrayList<>();
 
     public static void main(String[] files) throws Exception {
         Report report = new Report();
@@ -97,9 +101,14 @@ public final class Report {
 
     private void add(JsonNode run) {
         all.add(run);
+        String which = run.path("peer").asText() + ", round " + run.path("round") + ", " + run.path("label").asText();
         if (Goals.failed(run)) {
-            failed.add(run.path("peer").asText() + ", round " + run.path("round") + ", " + run.path("label").asText());
+            failed.add(which);
             return;
+        }
+        double compiling = run.path("compilingS").asDouble() / run.path("seconds").asDouble(Double.NaN);
+        if (compiling > WARM) {
+            cold.add(which + " (compilers used " + Spread.number(compiling) + " of a core)");
         }
         Map<String, List<Double>> figures = runs.computeIfAbsent(
                         run.path("label").asText(), label -> new LinkedHashMap<>())
@@ -154,6 +163,7 @@ public final class Report {
                 .append(Runtime.version().feature())
                 .append(", clusters and client on one machine, one cluster at a time")
                 .append(end);
+        cold.forEach(which -> text.append(begin).append("not warm: ").append(which).append(end));
         failed.forEach(which -> text.append(begin).append("failed, and left out: ").append(which).append(end));
         return text.toString();
     }

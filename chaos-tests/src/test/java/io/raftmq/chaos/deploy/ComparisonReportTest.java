@@ -75,6 +75,15 @@ class ComparisonReportTest {
         assertThat(report(0)).contains(LOST + "63 | **missed** |");
     }
 
+    @Test
+    void whoWasMeasuredWhileCompilersWorkedIsNamed() throws Exception {
+        result("kafka", 1, FEW, "\"seconds\":10,\"compilingS\":2.9");
+        result("kafka", 2, FEW, "\"seconds\":10,\"compilingS\":1.9");
+        result("pipe", 1, FEW, "\"compilingS\":1.9");
+        assertThat(report(0).lines().filter(line -> line.contains("not warm")))
+                .containsExactly("- not warm: kafka, round 1, " + FEW + " (compilers used 0.29 of a core)");
+    }
+
     private void rates(int round, int raftMq, int kafka, int rocketMq) {
         Map.of("raftmq", raftMq, "kafka", kafka, "rocketmq", rocketMq)
                 .forEach((peer, rate) -> result(peer, round, FEW, "\"msgPerS\":" + rate));
