@@ -30,6 +30,7 @@ final class BatchQueue {
     private final ArrayDeque<Batch> unresolved = new ArrayDeque<>();
     private final ArrayDeque<Batch> ready = new ArrayDeque<>();
     private @Nullable OpenBatch open;
+    private boolean gathersUnbound;
     private int lastBatchBytes = FIRST_ROOM;
     private long nextSequence;
 
@@ -63,11 +64,17 @@ final class BatchQueue {
             open = batch;
         }
         batch.append(message, size, send, bound);
+        gathersUnbound |= !bound;
         return filled;
     }
 
     boolean isGathering() {
         return open != null;
+    }
+
+    /** Whether the batch that still gathers has a message that came by the turn of the partitions. */
+    boolean gathersUnbound() {
+        return gathersUnbound;
     }
 
     /** Bytes of the batch that still gathers, before compression. */
@@ -84,6 +91,7 @@ final class BatchQueue {
             lastBatchBytes = Math.toIntExact(Math.min(maxBatchBytes, finished.reservedBytes() + 64));
             ready.add(finished);
             open = null;
+            gathersUnbound = false;
         }
     }
 

@@ -10,13 +10,20 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a topic's partition for each message. Messages that nothing binds stay with one partition until a batch has
- * left it, or could, then go to the next one that has a leader. Thread-safe.
+ * Chooses a topic's partition for each message. Messages that nothing binds stay with one partition until one of them
+ * makes its batch leave, or it has had its {@link #SHARE}; then they go to the next one that has a leader. Thread-safe.
  */
 final class PartitionChoice {
+    /**
+     * The batches of a steady stream leave upon answers, so no message ends a turn; so many do. Counted in batches, a slow
+     * partition would get the most (Kafka's KIP-794), and much shorter turns cost latency.
+     */
+    static final int SHARE = 128;
+
     private final @Nullable PartitionSelector selector;
     private final IntPredicate hasLeader;
     private final AtomicInteger current;
+    private final AtomicInteger messagesOfTurn = new AtomicInteger();
 
     /** @param first where to begin, so that not all producers begin with the same partition */
     PartitionChoice(@Nullable PartitionSelector selector, IntPredicate hasLeader, int first) {
@@ -76,9 +83,20 @@ final class PartitionChoice {
      * @param enough whether its batch left or is big enough to
      */
     void went(int partition, boolean enough, int partitions) {
-        if (!enough) {
-            return;
+        if (enough) {
+            passOn(partition, partitions);
+        } else {
+            messagesOfTurn.incrementAndGet();
         }
+    }
+
+    /** Whether the partition in turn is to begin no further batch. */
+    boolean isShareUsedUp() {
+        return messagesOfTurn.get() >= SHARE;
+    }
+
+    /** Ends the turn of {@code partition}. */
+    void passOn(int partition, int partitions) {
         int seen = current.get();
         if (Math.floorMod(seen, partitions) != partition) {
             return; // another thread has moved on already
@@ -87,6 +105,7 @@ final class PartitionChoice {
         for (int tried = 1; tried < partitions && !hasLeader.test(Math.floorMod(next, partitions)); tried++) {
             next++;
         }
+        messagesOfTurn.set(0);
         current.compareAndSet(seen, next);
     }
 }

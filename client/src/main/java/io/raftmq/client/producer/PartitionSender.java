@@ -131,6 +131,10 @@ final class PartitionSender {
         return filled || !queue.isGathering() || queue.gatheredBytes() >= window.enough();
     }
 
+    synchronized boolean gathersUnbound() {
+        return queue.gathersUnbound();
+    }
+
     private void pumpOrLater() {
         try {
             pump();

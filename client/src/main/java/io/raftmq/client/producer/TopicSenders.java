@@ -90,7 +90,9 @@ final class TopicSenders {
             int partition = choice.inTurn(partitions);
             PartitionSender sender = sender(partition);
             synchronized (sender) {
-                if (choice.inTurn(partitions) == partition) {
+                if (choice.isShareUsedUp() && !sender.gathersUnbound()) {
+                    choice.passOn(partition, partitions);
+                } else if (choice.inTurn(partitions) == partition) {
                     choice.went(partition, sender.append(encoded, size, send, false), partitions);
                     return;
                 }

@@ -96,6 +96,69 @@ class BusyProducerTest {
         assertThat(late.get().partition()).isNotEqualTo(first);
     }
 
+    @Test
+    @Timeout(60)
+    void aSteadyStreamGoesRoundThePartitions() {
+        assertThat(partitionsOfASteadyStream(() -> {})).containsOnly(0, 1, 2);
+    }
+
+    @Test
+    @Timeout(60)
+    void aSteadyStreamGoesRoundThoughBoundMessagesBeginEachBatch() {
+        Runnable oneForEach = () -> IntStream.range(0, 3).forEach(to -> held.add(producer.sendAsync(message(to))));
+
+        assertThat(partitionsOfASteadyStream(oneForEach)).containsOnly(0, 1, 2);
+    }
+
+    @Test
+    @Timeout(60)
+    void aTurnDoesNotEndInTheMiddleOfABatch() {
+        cluster.createTopic("t", 3);
+        int first = producer.send(Message.of("t", new byte[1])).partition();
+        PartitionSender ofFirst =
+                ((BatchingProducer) producer).routed("t").all().get(0);
+        producer.send(Message.of("t", new byte[1]));
+        producer.send(Message.of("t", new byte[1]));
+        keepOneOnItsWay();
+
+        List<CompletableFuture<SendReceipt>> batch;
+        synchronized (ofFirst) { // the window's time cannot end the batch meanwhile
+            batch = sendUnbound(PartitionChoice.SHARE + 1);
+        }
+
+        assertThat(batch).extracting(sent -> sent.join().partition()).containsOnly(first);
+    }
+
+    /** Three shares of messages. None finds the producer idle, and no batch becomes big enough to leave by its size. */
+    private List<Integer> partitionsOfASteadyStream(Runnable beforeEachBatch) {
+        cluster.createTopic("t", 3);
+        producer.send(message(0));
+        keepOneOnItsWay();
+        List<Integer> partitions = new ArrayList<>();
+        while (partitions.size() < 3 * PartitionChoice.SHARE) {
+            beforeEachBatch.run();
+            sendUnbound(PartitionChoice.SHARE / 4)
+                    .forEach(sent -> partitions.add(sent.join().partition()));
+        }
+        return partitions;
+    }
+
+    private void keepOneOnItsWay() {
+        cluster.createTopic("other", 1);
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+        cluster.broker(1)
+                .script(frame ->
+                        frame.api() == ApiKey.PRODUCE && arrived.complete(null) ? new Fault.Hold(release) : null);
+        held.add(producer.sendAsync(Message.of("other", new byte[1])));
+        arrived.join();
+    }
+
+    private List<CompletableFuture<SendReceipt>> sendUnbound(int messages) {
+        return IntStream.range(0, messages)
+                .mapToObj(number -> producer.sendAsync(Message.of("t", new byte[1])))
+                .toList();
+    }
+
     /** Three messages each: without gathering, the first two of each partition would leave at once, by themselves. */
     @Test
     void messagesGatherUntilSomeOfWhatIsOnItsWayIsAnswered() {
