@@ -29,7 +29,11 @@ class PromotedLearnerTest {
             Node leading = leader.replica(group).node();
             // JRaft wants nobody in both roles, not even on the way.
             untilDone("the learner is out", done -> leading.removeLearners(List.of(learner.peer), done));
-            untilDone("it votes", done -> leading.changePeers(new Configuration(all), done));
+            untilDone("it votes", done -> {
+                leading.changePeers(new Configuration(all), done);
+                // As MembershipChanges does: JRaft sees that a newcomer has caught up only by a later answer.
+                TestCluster.propose(leader, group, new byte[0], status -> {});
+            });
             cluster.nodes.forEach(node -> node.replica(group).options().votersChanged(all));
 
             CountDownLatch thaw = new CountDownLatch(1);
