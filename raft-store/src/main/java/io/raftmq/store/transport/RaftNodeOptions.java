@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -145,18 +146,23 @@ public final class RaftNodeOptions extends NodeOptions {
     /**
      * Starts {@code node} with these options, and tells the transport that it runs.
      *
-     * @throws IllegalArgumentException if lease reads were switched on
+     * @throws IllegalArgumentException if lease reads or JRaft's checksums were switched on
      * @throws IllegalStateException if it does not start
      */
     public void start(Node node) {
         if (getRaftOptions().getReadOnlyOptions() != ReadOnlyOption.ReadOnlySafe) {
             throw new IllegalArgumentException("lease reads are not safe with this transport's timers");
         }
+        if (getRaftOptions().isEnableLogEntryChecksum()) {
+            throw new IllegalArgumentException("JRaft's checksums must stay off: their field carries claim checks");
+        }
         this.node = node;
         if (!node.init(this)) {
             throw new IllegalStateException("JRaft refuses, its log says why");
         }
         Excess.cut(node);
+        PayloadBypass.install(
+                Objects.requireNonNull(replicators), getRaftOptions().getMaxBodySize());
         if (quiet) {
             elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, this::showLeader);
         }

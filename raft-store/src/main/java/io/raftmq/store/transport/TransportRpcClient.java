@@ -120,6 +120,8 @@ final class TransportRpcClient implements RpcClient {
             InvokeCallback callback,
             long timeoutMillis)
             throws RemotingException {
+        Message whole =
+                request instanceof AppendEntriesRequest append ? PayloadBypass.completed(append) : (Message) request;
         RaftTransport to = required();
         Executor executor = executorOf(request, callback, to);
         Reply reply = (response, failure) -> {
@@ -133,11 +135,11 @@ final class TransportRpcClient implements RpcClient {
                 complete(to, endpoint, request, callback, response, failure);
             }
         };
-        if (request instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
+        if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
             nudger.onSending(append);
         }
         try {
-            to.call(endpoint, (Message) request, timeoutFor(request, timeoutMillis), executor, reply);
+            to.call(endpoint, whole, timeoutFor(request, timeoutMillis), executor, reply);
         } catch (RemotingException notSent) {
             // Not thrown on: JRaft would handle it where a retry cannot be hastened.
             completeLater(to, executor, () -> reply.complete(null, notSent));

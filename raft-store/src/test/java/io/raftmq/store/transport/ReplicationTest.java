@@ -2,12 +2,19 @@ package io.raftmq.store.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Status;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -68,5 +75,40 @@ class ReplicationTest {
             }
             System.out.println(entries + " entries of 1 KiB through three nodes in " + millis + " ms");
         }
+    }
+
+    @Test
+    @Timeout(120)
+    void onlyFollowersAllocateForAPayload() throws Exception {
+        int entries = 100;
+        byte[] payload = new byte[400 << 10];
+        try (TestCluster cluster = new TestCluster(3, 1, options -> options)) {
+            replicate(cluster, payload, 10); // classes are loaded, and pools filled
+            Map<Long, Long> before = allocatedByThread();
+            replicate(cluster, payload, entries);
+            long allocated = allocatedByThread().entrySet().stream()
+                    .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
+                    .sum();
+            assertThat((double) allocated / entries / payload.length)
+                    .as("copies on the heap: one on each follower, where JRaft would make two more on the leader")
+                    .isBetween(0.9, 3.5);
+        }
+    }
+
+    /** Returns when the group's leader has stored so many more. */
+    private static void replicate(TestCluster cluster, byte[] payload, int entries) {
+        String group = cluster.groups.get(0);
+        for (int stored = 0; stored < entries; ) {
+            CompletableFuture<Status> answer = new CompletableFuture<>();
+            TestCluster.propose(cluster.awaitLeader(group, Duration.ofSeconds(30)), group, payload, answer::complete);
+            stored += answer.orTimeout(30, TimeUnit.SECONDS).join().isOk() ? 1 : 0;
+        }
+    }
+
+    private static Map<Long, Long> allocatedByThread() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return LongStream.of(threads.getAllThreadIds())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> threads.getThreadAllocatedBytes(id)));
     }
 }

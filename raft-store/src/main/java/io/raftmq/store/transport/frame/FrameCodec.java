@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to frames and back. Entry data passes beside Protobuf: on its way out it is copied once, from JRaft's buffer
+ * Messages to frames and back. Entry data passes beside Protobuf: on its way out it is copied once, from the log's entries
  * into the frame; on its way in it is a view of the frame.
  */
 public final class FrameCodec {
