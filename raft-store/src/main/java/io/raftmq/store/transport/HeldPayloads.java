@@ -45,13 +45,16 @@ final class HeldPayloads {
     /**
      * Answers {@code request} with payloads in place of its claim checks, and lets go of them.
      *
-     * @throws IllegalStateException if one of them is not here
+     * @throws IllegalStateException if one of them is not here, or JRaft has put in bytes of its own
      */
     AppendEntriesRequest putBack(AppendEntriesRequest request) {
         AppendEntriesRequest.Builder whole = request.toBuilder();
         for (int i = 0; i < request.getEntriesCount(); i++) {
             EntryMeta entry = request.getEntries(i);
             if (entry.hasChecksum()) {
+                if (request.hasData()) {
+                    throw new IllegalStateException("held payloads beside copied ones would be sent out of order");
+                }
                 ByteString payload =
                         claim(entry.getChecksum(), new LogId(request.getPrevLogIndex() + 1 + i, entry.getTerm()));
                 whole.setEntries(i, entry.toBuilder().clearChecksum().setDataLen(payload.size()));

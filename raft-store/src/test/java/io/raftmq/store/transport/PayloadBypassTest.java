@@ -2,8 +2,10 @@ package io.raftmq.store.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -81,6 +83,28 @@ class PayloadBypassTest {
 
         PayloadBypass.completed(second);
         assertThatIllegalStateException().isThrownBy(() -> PayloadBypass.completed(second));
+    }
+
+    @Test
+    void heldPayloadsAreNotPutBehindBytesThatJraftCopied() {
+        append("held");
+        append(EntryType.ENTRY_TYPE_NO_OP, "copied");
+        AppendEntriesRequest mixed = requestAfter(0).toBuilder()
+                .setData(ByteString.copyFromUtf8("copied"))
+                .build();
+        assertThatIllegalStateException().isThrownBy(() -> PayloadBypass.completed(mixed));
+    }
+
+    @Test
+    void noNodeStartsWithJraftsChecksums() throws Exception {
+        try (TestCluster cluster = new TestCluster(1, 0, options -> options)) {
+            TestNode node = cluster.nodes.get(0);
+            RaftNodeOptions options = new RaftNodeOptions(node.transport);
+            options.getRaftOptions().setEnableLogEntryChecksum(true);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> options.start(RaftServiceFactory.createRaftNode("group", node.peer)))
+                    .withMessageContaining("checksums");
+        }
     }
 
     @Test
