@@ -3,6 +3,7 @@
 # A JSON line is appended to out=FILE for each. The keys are told in src/core and src/pipe.
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . peers/env.sh
+. ./at-exit.sh
 peer=$1
 shift
 jars=$PEERS_HOME/lib/$peer
@@ -22,6 +23,6 @@ timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP"
   -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$peer:$jars/*:$histograms" $main \
   peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null &
 # timeout has a process group of its own, which a terminal's Ctrl-C does not reach; what it is told, it passes on to all in it.
-trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT
+at_exit end_jobs
 wait $! ||
   { echo "  $peer: a measurement failed; its last words:" >&2 && tail -5 "$PEERS_HOME/client/last-$peer.err" >&2 && exit 1; }

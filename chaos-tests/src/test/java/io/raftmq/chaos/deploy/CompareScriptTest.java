@@ -10,37 +10,60 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bench/compare} with a script in the place of Java. */
 class CompareScriptTest {
-    /** A load generator with a server of its own, as the pipe has. It leaves a file once both run. */
-    private static final String LOAD = "#!/bin/sh\nsleep 300 &\ntouch \"$JAVA_HOME/running\"\nwait\n";
+    /**
+     * A load generator with a server of its own, as the pipe has. It takes a while to end, and leaves files that say
+     * how far it is.
+     */
+    private static final String LOAD = """
+            #!/bin/sh
+            cd "$JAVA_HOME"
+            sleep 300 &
+            trap 'trap "" TERM; touch ending; sleep 1; touch ended; exit' TERM
+            touch running
+            wait
+            """;
 
     @TempDir
     Path home;
 
-    @Test
-    void aComparisonThatIsEndedLeavesNoLoadRunning() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aComparisonThatIsEndedLeavesNoLoadRunning(boolean toldTwice) throws Exception {
         Process compare = start();
         List<ProcessHandle> started = List.of();
         try {
-            while (!Files.exists(home.resolve("running"))) {
-                assertThat(compare.waitFor(20, TimeUnit.MILLISECONDS))
-                        .as("ended by itself: %s", Files.readString(home.resolve("output")))
-                        .isFalse();
-            }
+            awaitLoad("running", compare);
             started = compare.descendants().toList();
             assertThat(started).isNotEmpty();
             compare.destroy();
+            if (toldTwice) {
+                awaitLoad("ending", compare);
+                compare.destroy();
+            }
             assertThat(compare.onExit()).succeedsWithin(60, TimeUnit.SECONDS);
+            assertThat(home.resolve("ended")).exists();
             for (ProcessHandle process : started) {
                 assertThat(process.onExit()).as("%s", process.info()).succeedsWithin(60, TimeUnit.SECONDS);
             }
         } finally {
             compare.destroyForcibly();
             started.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private void awaitLoad(String state, Process compare) throws IOException, InterruptedException {
+        boolean ended = false;
+        while (!Files.exists(home.resolve(state))) {
+            assertThat(ended)
+                    .as("ended before its load was %s: %s", state, Files.readString(home.resolve("output")))
+                    .isFalse();
+            ended = compare.waitFor(20, TimeUnit.MILLISECONDS);
         }
     }
 
