@@ -54,6 +54,7 @@ public final class RaftTransport implements AutoCloseable {
     private final ElectionDirector elections;
     private final ScheduledThreadPoolExecutor clock;
     private final ScheduledFuture<?> housekeeping;
+    private final PeerRequests peerRequests = new PeerRequests(this);
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftTransport(TransportOptions options, EventLoops eventLoops) {
@@ -68,7 +69,7 @@ public final class RaftTransport implements AutoCloseable {
                 options.connections(),
                 eventLoops,
                 liveness,
-                new RequestDispatcher(lanes, appendEntries, elections),
+                new RequestDispatcher(lanes, appendEntries, elections, peerRequests),
                 lanes.common);
         this.clock =
                 new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-" + self.port() + "-clock", true));
@@ -106,6 +107,11 @@ public final class RaftTransport implements AutoCloseable {
     /** What this node knows of its peers' health and clocks. */
     public NodeLiveness liveness() {
         return liveness;
+    }
+
+    /** Requests to and from other nodes that are not part of Raft. */
+    public PeerRequests peerRequests() {
+        return peerRequests;
     }
 
     void call(Endpoint peer, Message request, long timeoutMillis, Executor executor, Reply reply)

@@ -35,9 +35,11 @@ final class RequestDispatcher implements RequestSink {
 
     private final AppendEntriesHandler appendEntries;
     private final ElectionDirector elections;
+    private final PeerRequests peers;
     private final Map<MessageType, Route> routes = new EnumMap<>(MessageType.class);
 
-    RequestDispatcher(Lanes lanes, AppendEntriesHandler appendEntries, ElectionDirector elections) {
+    RequestDispatcher(Lanes lanes, AppendEntriesHandler appendEntries, ElectionDirector elections, PeerRequests peers) {
+        this.peers = peers;
         this.appendEntries = appendEntries;
         this.elections = elections;
         route(MessageType.PING, new PingRequestProcessor(lanes.urgent), lanes.urgent);
@@ -76,7 +78,7 @@ final class RequestDispatcher implements RequestSink {
                                 vote.getGroupId(), vote.getServerId(), vote.getPreVote(), vote.getLastLogIndex())
                         && vote.getPreVote()) {
                     call.sendResponse(refusal(vote));
-                } else {
+                } else if (!peers.handle(call, request)) {
                     route.processor.handleRequest(call, request);
                 }
             });
