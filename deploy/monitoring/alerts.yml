@@ -66,6 +66,26 @@ groups:
             From 92 % on sends are refused. Old messages are being deleted before their time already, and that is not enough.
             Delete what else lies on the disk, or make room. Do not restart the node meanwhile. See "A full disk".
 
+      - alert: RaftmqDiskHangs
+        expr: raftmq_disk_stalled_seconds > 10
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} has not completed a write for {{ $value | humanizeDuration }}
+          description: >-
+            Its replicas store nothing, and other nodes lead its partitions where they are a majority. Stop no other node. Look
+            at the kernel's log and at the volume. See "A hung disk" in docs/operations/disk-and-clock.md.
+
+      - alert: RaftmqClockOffset
+        expr: abs(raftmq_clock_offset_seconds) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} differs from the other nodes' by {{ $value | humanizeDuration }}
+          description: >-
+            One wrong clock of three does no harm; a second one shifts timers, leases and retention. Check time synchronization
+            (NTP) on this machine. See "A wrong clock" in docs/operations/disk-and-clock.md.
+
       - alert: RaftmqLogWritesSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(raftmq_log_write_seconds_bucket[5m]))) > 0.1
         for: 10m

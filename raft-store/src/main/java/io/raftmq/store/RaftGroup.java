@@ -100,6 +100,11 @@ public interface RaftGroup {
     /** Leader only. How many entries {@code peer} still lacks, or empty when it is not being replicated to. */
     Optional<Long> lag(PeerAddress peer);
 
+    /** False if the node of {@code peer} reports that its disk is stalled or has hung recently: it is a poor choice of leader. */
+    default boolean hasSteadyDisk(PeerAddress peer) {
+        return true;
+    }
+
     /**
      * Tells whether the listener has to wait with what it was handed, so that more is to be held back. While that is on, {@link
      * GroupListener#onCommitted} is called on threads that may wait, also if the group has a loop.

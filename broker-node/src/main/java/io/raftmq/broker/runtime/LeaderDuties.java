@@ -99,6 +99,7 @@ final class LeaderDuties {
                     && group != null
                     && group.isLeader()
                     && group.lag(transfer.to()).map(lag -> lag <= TRANSFER_LAG).orElse(false)
+                    && group.hasSteadyDisk(transfer.to())
                     && attempts.begin(transfer.group(), runtime.status().servingTerm(), transfer.registration(), now)) {
                 runtime.handOver(transfer.to());
                 begun++;

@@ -65,6 +65,7 @@ final class MetaGroupKeeper {
         handedOverAt = now;
         group.membership().voters().stream()
                 .filter(peer -> !peer.equals(group.self())
+                        && group.hasSteadyDisk(peer)
                         && group.lag(peer).filter(entries -> entries <= 0).isPresent())
                 .findAny()
                 .ifPresent(peer -> {

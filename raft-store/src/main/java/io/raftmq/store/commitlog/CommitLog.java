@@ -131,6 +131,11 @@ public final class CommitLog implements AutoCloseable {
         return parts.counters().writes();
     }
 
+    /** A number that identifies the write or sync in progress; 0 if there is none. It stays the same while the disk hangs. */
+    public long operationInProgress() {
+        return parts.core().stepInProgress();
+    }
+
     /** What has become of its reads past the page cache. */
     public DirectReadStats directReads() {
         return parts.reader().directReads();

@@ -4,6 +4,7 @@ import io.raftmq.store.FaultHandler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,9 @@ final class LogCore {
     private final List<ReclaimRequest> reclaims = new ArrayList<>();
     private long steps;
     private boolean emptying;
+    /** Rises when a step begins and when it ends, so it is odd during one. */
+    private final AtomicLong stepMarks = new AtomicLong();
+
     private @Nullable Throwable failure;
 
     LogCore(LogWriter writer, Reclaimer reclaimer, VoteFile votes, ReclaimPressure pressure, FaultHandler faults) {
@@ -129,6 +133,12 @@ final class LogCore {
         return share;
     }
 
+    /** See {@link CommitLog#operationInProgress}. */
+    long stepInProgress() {
+        long marks = stepMarks.get();
+        return marks % 2 == 0 ? 0 : marks;
+    }
+
     private interface Step {
         void run() throws IOException;
     }
@@ -139,6 +149,7 @@ final class LogCore {
                     request -> request.fail(new IllegalStateException(what + ": the log has failed", failure)));
             return;
         }
+        stepMarks.incrementAndGet();
         try {
             step.run();
         } catch (Throwable e) {
@@ -146,6 +157,8 @@ final class LogCore {
             requests.forEach(request -> request.fail(new IllegalStateException(what + " failed", e)));
             faults.fatal(what, e);
             return;
+        } finally {
+            stepMarks.incrementAndGet();
         }
         for (Request request : requests) {
             if (!(request instanceof ReclaimRequest)) {

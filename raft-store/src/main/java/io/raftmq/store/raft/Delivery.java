@@ -70,6 +70,17 @@ final class Delivery {
         }
     }
 
+    /** As {@link #post}, ahead of all calls that wait. */
+    void postFirst(Call call) {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            line.addFirst(new Waiting(0, call));
+        }
+        place.execute(this::deliver);
+    }
+
     /** Adds a call and returns when it was made; false if it was dropped. */
     boolean addAndWait(Call call) throws InterruptedException {
         CountDownLatch over = new CountDownLatch(1);

@@ -17,6 +17,7 @@ import io.raftmq.store.commitlog.LogUsage;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
 import io.raftmq.store.transport.RaftTransport;
+import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,12 +42,14 @@ public final class GroupHost implements AutoCloseable {
 
     private final HostResources resources;
     private final Housekeeping housekeeping;
+    private final DiskWatchdog diskWatchdog;
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
     /** Held while a group is started or erased, so that neither meets the other half done. */
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
 
     private GroupHost(HostResources resources) {
         this.resources = resources;
+        this.diskWatchdog = new DiskWatchdog(resources, groups.values());
         this.housekeeping = new Housekeeping(
                 resources.options().self().toString(),
                 resources.options().state().flushInterval(),
@@ -140,6 +143,11 @@ public final class GroupHost implements AutoCloseable {
         return resources.transport().liveness().medianClockMillis(nodes, near);
     }
 
+    /** What the node knows of its own and its peers' health. */
+    NodeLiveness liveness() {
+        return resources.transport().liveness();
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#endsOfOldest}. */
     public Map<GroupId, Long> endsOfOldest(Map<GroupId, SpareEntries> spare, long bytes) {
         return resources.commitLog().endsOfOldest(spare, bytes);
@@ -180,6 +188,7 @@ public final class GroupHost implements AutoCloseable {
     @Override
     public void close() {
         waitNoMore();
+        diskWatchdog.close();
         housekeeping.close();
         List<CompletableFuture<Void>> stops = new ArrayList<>();
         for (HostedGroup group : groups.values()) {

@@ -89,6 +89,16 @@ public final class RaftStore implements AutoCloseable {
         return host.medianClockMillis(voters, near);
     }
 
+    /** How far this node's wall clock is ahead of the median of the other live nodes' clocks, milliseconds; 0 without any. */
+    public long clockOffsetMillis() {
+        return host.liveness().clockOffsetMillis();
+    }
+
+    /** For how long the log's write or sync in progress has not returned, milliseconds; 0 if there is none. */
+    public long diskStalledMillis() {
+        return host.liveness().disks().own().stalledMillis();
+    }
+
     /**
      * What to let go of to get {@code bytes} back: for each group that has entries in the log's oldest segments, the Raft index
      * behind the last of them. Space comes back by whole segments. Asked again before the log is cut, it says the same.

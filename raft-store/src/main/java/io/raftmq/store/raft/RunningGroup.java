@@ -19,6 +19,7 @@ import io.raftmq.store.Proposal;
 import io.raftmq.store.commitlog.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.transport.RaftNodeOptions;
+import io.raftmq.store.transport.net.NodeAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +55,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
     private final Trimmer trimmer;
     private final MembershipChanges changes;
     private final LeadAgain leadAgain;
+    private final HungLeader hungLeader;
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -125,6 +127,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
         this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), successors::neededFrom);
         this.changes = new MembershipChanges(options.id(), node);
         this.leadAgain = new LeadAgain(options.id(), node);
+        this.hungLeader = new HungLeader(this, host, node, nodeOptions, leadership, delivery, listener);
     }
 
     /** Starts the JRaft node; if it cannot start, this replica is quarantined. */
@@ -358,6 +361,18 @@ final class RunningGroup implements HostedGroup, GroupContext {
             listener.onQuarantined(reason);
         });
         host.pool().execute(this::end);
+    }
+
+    @Override
+    public boolean hasSteadyDisk(PeerAddress peer) {
+        return host.transport().liveness().disks().isSteady(new NodeAddress(peer.host(), peer.port()));
+    }
+
+    /** Called repeatedly while the node's disk hangs. Does not block. */
+    void diskHangs() {
+        if (inAction()) {
+            hungLeader.resign(membership.current().voters());
+        }
     }
 
     /** Whether an append waits for room on the disk. */

@@ -13,7 +13,7 @@ public enum FrameKind {
     RESPONSE(5),
     /** Sent on idle and busy connections alike: "are you there?" */
     PING(6),
-    /** The answer to a {@link #PING}, with the answering node's wall clock. */
+    /** The answer to a {@link #PING}, with the answering node's wall clock and a report on its disk. */
     PONG(7);
 
     private static final FrameKind[] BY_CODE = byCode();

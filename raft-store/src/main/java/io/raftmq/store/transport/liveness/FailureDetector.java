@@ -138,6 +138,17 @@ public final class FailureDetector {
         return Math.max(clocks.get((clocks.size() - 1) / 2), Math.min(near, clocks.get(clocks.size() / 2)));
     }
 
+    /**
+     * How far this node's wall clock is ahead of the median of the peers that seem alive, milliseconds; 0 if there is none. Of
+     * two middle clocks the nearer counts, so one wrong clock among three shows on its own node alone.
+     */
+    public synchronized long clockOffsetMillis(NodeAddress self, long ownClockMillis, long nowNanos) {
+        List<NodeAddress> alive = peers.keySet().stream()
+                .filter(peer -> !peer.equals(self) && !isSuspect(peer))
+                .toList();
+        return ownClockMillis - medianClockMillis(alive, self, ownClockMillis, nowNanos, ownClockMillis);
+    }
+
     private static List<Change> change(NodeAddress peer, PeerHealth health, boolean changed) {
         return changed ? List.of(new Change(peer, health.isSuspect())) : List.of();
     }

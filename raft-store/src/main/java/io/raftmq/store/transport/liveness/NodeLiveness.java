@@ -1,6 +1,7 @@
 package io.raftmq.store.transport.liveness;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.transport.net.DiskReport;
 import io.raftmq.store.transport.net.LinkObserver;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.util.Collection;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Which peers of this node seem alive, and what time it is there. Peers are judged by everything that comes from them:
  * pings every 100 ms see to it that something does. A broken connection makes a peer suspect at once, silence after
- * 450 ms. Thread-safe.
+ * 450 ms, and so does a {@linkplain DiskHealth disk that hangs}. Thread-safe.
  */
 public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
@@ -35,6 +36,8 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private final NodeAddress self;
     private final FailureDetector detector;
+    private final DiskHealth disks = new DiskHealth();
+    private final ClockWarnings clockWarnings = new ClockWarnings(System.nanoTime());
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread;
     private final ScheduledFuture<?> ticking;
@@ -54,7 +57,17 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     }
 
     public boolean isSuspect(NodeAddress peer) {
-        return detector.isSuspect(peer);
+        return detector.isSuspect(peer) || disks.isSuspect(peer);
+    }
+
+    /** What is known of this node's disk and its peers'. */
+    public DiskHealth disks() {
+        return disks;
+    }
+
+    /** How far this node's wall clock is ahead of the median of its live peers' clocks, milliseconds. */
+    public long clockOffsetMillis() {
+        return detector.clockOffsetMillis(self, System.currentTimeMillis(), System.nanoTime());
     }
 
     /** Judges {@code peer} from now on. False if it was judged already. */
@@ -65,6 +78,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     /** Judges {@code peer} no longer; it counts as well. */
     public void forget(NodeAddress peer) {
         detector.forget(peer);
+        disks.forget(peer);
     }
 
     public void addListener(Listener listener) {
@@ -104,6 +118,16 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
         detector.onClock(peer, roundTripNanos, peerClockMillis, System.nanoTime());
     }
 
+    @Override
+    public void onDiskReport(NodeAddress peer, DiskReport report) {
+        disks.reported(peer, report);
+    }
+
+    @Override
+    public DiskReport diskReport() {
+        return disks.own();
+    }
+
     private void tick() {
         long now = System.nanoTime();
         long blackoutNanos = detector.blackoutAt(now);
@@ -111,6 +135,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
             listeners.forEach(listener -> listener.onBlackout(TimeUnit.NANOSECONDS.toMillis(blackoutNanos)));
         }
         tell(detector.tick(now));
+        clockWarnings.check(clockOffsetMillis(), now).ifPresent(warning -> log.warn("[{}] {}", self, warning));
     }
 
     private void tellSoon(List<FailureDetector.Change> changes) {

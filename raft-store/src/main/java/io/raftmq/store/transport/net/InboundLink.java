@@ -132,8 +132,9 @@ public final class InboundLink implements FrameHandler.Owner {
             // It does not read; were it answered, answers would pile up.
             return;
         }
-        ByteBuf clock = Unpooled.buffer(Long.BYTES).writeLong(System.currentTimeMillis());
-        Sockets.send(channel, FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.PONG, correlation, clock));
+        ByteBuf body = Unpooled.buffer(Long.BYTES + DiskReport.BYTES).writeLong(System.currentTimeMillis());
+        observer.diskReport().write(body);
+        Sockets.send(channel, FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.PONG, correlation, body));
     }
 
     private void admit(Frame frame) {

@@ -21,4 +21,12 @@ public interface LinkObserver {
      * @param peerClockMillis its wall clock when it answered
      */
     void onPong(NodeAddress peer, long roundTripNanos, long peerClockMillis);
+
+    /** {@code peer} reported on its disk in a pong. */
+    default void onDiskReport(NodeAddress peer, DiskReport report) {}
+
+    /** What this node's pongs report. */
+    default DiskReport diskReport() {
+        return DiskReport.NONE;
+    }
 }

@@ -24,7 +24,7 @@ final class PeerConnection implements FrameHandler.Owner {
 
         void onHeard();
 
-        void onPong(long roundTripNanos, long peerClockMillis);
+        void onPong(long roundTripNanos, long peerClockMillis, DiskReport disk);
 
         void onResponse(long correlation, Message response);
 
@@ -76,7 +76,8 @@ final class PeerConnection implements FrameHandler.Owner {
                     requireAgreed();
                     owner.onPong(
                             System.nanoTime() - frame.header().correlation(),
-                            frame.body().readLong());
+                            frame.body().readLong(),
+                            DiskReport.read(frame.body()));
                 }
                 default ->
                     throw new FrameException(

@@ -11,11 +11,11 @@ import io.raftmq.store.transport.frame.FrameCodec;
 import io.raftmq.store.transport.frame.FrameException;
 import io.raftmq.store.transport.frame.FrameKind;
 import io.raftmq.store.transport.frame.MessageType;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,7 @@ final class PeerLink implements PeerConnection.Owner {
         this.fallback = fallback;
         this.pending = new PendingCalls(settings.maxUnansweredBytes());
         this.outbox = new Outbox(settings.maxUnansweredBytes(), eventLoop);
-        this.backoff = new Backoff(settings.firstBackoff(), settings.maxBackoff(), RandomGenerator.getDefault());
+        this.backoff = new Backoff(settings.firstBackoff(), settings.maxBackoff(), new SplittableRandom());
         long period = settings.pingInterval().toNanos();
         this.ticker = eventLoop.scheduleWithFixedDelay(this::tick, period, period, TimeUnit.NANOSECONDS);
     }
@@ -222,8 +222,9 @@ final class PeerLink implements PeerConnection.Owner {
     }
 
     @Override
-    public void onPong(long roundTripNanos, long peerClockMillis) {
+    public void onPong(long roundTripNanos, long peerClockMillis, DiskReport disk) {
         observer.onPong(peer, roundTripNanos, peerClockMillis);
+        observer.onDiskReport(peer, disk);
     }
 
     @Override
