@@ -76,7 +76,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** The group's view of the log; it exists from its first use on, and the same object is answered each time. */
+    /** The group's view of the log; it exists from its first use on, and the same object is answered until {@link #release}. */
     public GroupLog group(GroupId id) {
         return view(id);
     }
@@ -86,7 +86,7 @@ public final class CommitLog implements AutoCloseable {
         return views.computeIfAbsent(
                 id,
                 group -> new GroupView(
-                        parts.groups().of(group),
+                        parts.groups().acquire(group),
                         threads,
                         parts.reader(),
                         parts.options().segmentBytes()));
@@ -114,6 +114,22 @@ public final class CommitLog implements AutoCloseable {
     /** Drops all of the group's entries and ends its quarantine; synced before it returns. The vote is not touched. */
     public void erase(GroupId id) {
         threads.run(MarkerRequest.erase(view(id).index()));
+    }
+
+    /**
+     * Says that the group's {@link GroupLog} is not used any more. An erased group is then dropped from memory, as soon as no
+     * segment needs its tombstone.
+     */
+    public void release(GroupId id) {
+        views.computeIfPresent(id, (group, view) -> {
+            parts.groups().release(group);
+            return null;
+        });
+    }
+
+    /** How many groups have an index in memory. */
+    int indexedGroups() {
+        return parts.groups().all().size();
     }
 
     /** Returns once all that was appended before is on the disk, also what nobody waits for. */
@@ -144,8 +160,8 @@ public final class CommitLog implements AutoCloseable {
     /** Sizes and counters, for metrics and for refusing sends before the disk is full. */
     public LogUsage usage() {
         long live = 0;
-        for (GroupIndex index : parts.groups().all()) {
-            live += index.bytes();
+        for (Segment segment : parts.files().all()) {
+            live += segment.liveBytes();
         }
         long left = parts.writer().left(); // it may have spare segments go
         return new LogUsage(

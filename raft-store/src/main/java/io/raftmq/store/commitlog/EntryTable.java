@@ -75,6 +75,10 @@ final class EntryTable {
         return firstIndex + count - 1;
     }
 
+    boolean isInSidecar() {
+        return packed == null;
+    }
+
     /** The entry's place, or -1 when it must be looked up in the sidecar. */
     long place(long index) {
         long[] table = packed;

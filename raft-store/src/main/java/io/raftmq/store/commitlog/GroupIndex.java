@@ -1,9 +1,7 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.GroupId;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,51 +58,32 @@ final class GroupIndex {
         return extents.bytes();
     }
 
-    /** Adds this group's bytes to each segment's sum. */
-    synchronized void addBytesBySegment(Map<Segment, Long> sums) {
-        for (Extent extent : extents.all()) {
-            sums.merge(extent.segment, extent.bytes(), Long::sum);
-        }
-    }
-
-    /** The index behind the last entry of this group that each segment holds. */
-    synchronized Map<Segment, Long> endBySegment() {
-        Map<Segment, Long> ends = new HashMap<>();
-        for (Extent extent : extents.all()) {
-            ends.merge(extent.segment, extent.last + 1, Long::max);
-        }
-        return ends;
+    /**
+     * The index behind the last entry of this group in each of some segments; 0 where it has none.
+     *
+     * @param starts the segments' start positions, ascending
+     */
+    synchronized long[] endsIn(long[] starts) {
+        return extents.endsIn(starts);
     }
 
     /** Bytes of the entries in [from, end), about. */
     synchronized long bytes(long from, long end) {
-        long sum = 0;
-        for (Extent extent : extents.all()) {
-            long entries = Math.min(end, extent.last + 1) - Math.max(from, extent.first);
-            sum += entries > 0 ? extent.table.bytes(entries) : 0;
-        }
-        return sum;
+        return extents.bytes(from, end);
     }
 
     synchronized long term(long index) {
-        Extent extent = extents.find(index);
-        return extent == null ? 0 : extent.term;
+        return extents.term(index);
     }
 
     synchronized @Nullable EntryPlace find(long index) {
         Extent extent = extents.find(index);
-        return extent == null
-                ? null
-                : new EntryPlace(
-                        extent.segment, index, extent.term, extent.table.place(index), extent.table.ordinal(index));
+        return extent == null ? null : extent.place(index);
     }
 
-    /** Copies of the extents in a segment. */
+    /** The extents in a segment. Walks all of the group's. */
     synchronized List<Extent> extentsIn(Segment segment) {
-        return extents.all().stream()
-                .filter(extent -> extent.segment == segment)
-                .map(extent -> extent.part(extent.first, extent.last))
-                .toList();
+        return extents.in(segment);
     }
 
     /** Whether [firstIndex, lastIndex] with this term still lies in that segment. */
@@ -117,7 +96,8 @@ final class GroupIndex {
         for (int i = 0; i < places.length; i++) {
             LogRecord entry = records.get(i);
             EntryTable table = contents.append(entry.index(), entry.term(), places[i]);
-            extents.append(segment, entry.index(), entry.term(), table);
+            extents.append(
+                    segment, entry.index(), entry.term(), table, RecordHeader.size(EntryTable.length(places[i])));
             last = entry.index();
         }
         present = true;
@@ -167,6 +147,11 @@ final class GroupIndex {
         }
     }
 
+    /** Whether the log has nothing of the group, not even a tombstone. */
+    synchronized boolean isBlank() {
+        return !present && marker == null && damage == null;
+    }
+
     /** An erased group's tombstone is no longer needed. */
     synchronized void dropMarker() {
         marker = null;
@@ -211,13 +196,7 @@ final class GroupIndex {
         extents.cutBelow(first);
         extents.cutAbove(last);
         synced = last;
-        long expected = first;
-        for (Extent extent : extents.all()) {
-            if (extent.first != expected) {
-                break;
-            }
-            expected = extent.last + 1;
-        }
+        long expected = extents.firstMissing(first);
         if (present && expected != last + 1) {
             damage("entry " + expected + " of [" + first + ", " + last + "] is missing from this disk");
         }

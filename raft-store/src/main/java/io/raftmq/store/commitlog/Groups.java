@@ -2,8 +2,10 @@ package io.raftmq.store.commitlog;
 
 import io.raftmq.store.GroupId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +13,31 @@ import org.jspecify.annotations.Nullable;
 /** The indexes of all groups. Thread-safe. */
 final class Groups {
     private final Map<GroupId, GroupIndex> indexes = new ConcurrentHashMap<>();
+    /** The groups whose index somebody may write to. Guarded by this. */
+    private final Set<GroupId> acquired = new HashSet<>();
     /** Damage that could be any group's, known or not; null if there is none. */
     private volatile @Nullable String damage;
 
     GroupIndex of(GroupId group) {
         return indexes.computeIfAbsent(group, this::created);
+    }
+
+    /** As {@link #of}; the index is kept until {@link #release}, even while it is blank. */
+    synchronized GroupIndex acquire(GroupId group) {
+        acquired.add(group);
+        return of(group);
+    }
+
+    synchronized void release(GroupId group) {
+        acquired.remove(group);
+        forgetIfUnused(group);
+    }
+
+    /** Not while every new group counts as damaged: there the blank index records that this one was erased since. */
+    synchronized void forgetIfUnused(GroupId group) {
+        if (damage == null && !acquired.contains(group)) {
+            indexes.computeIfPresent(group, (id, index) -> index.isBlank() ? null : index);
+        }
     }
 
     Collection<GroupIndex> all() {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class LogCore {
     private static final Logger LOG = LoggerFactory.getLogger(LogCore.class);
 
-    /** Dead segments are seen at a glance; which ones are nearly dead takes a walk through all indexes. */
+    /** Dead segments go at once. Nearly dead ones are looked for less often: they may die without being copied. */
     private static final int STEPS_A_LOOK = 25;
 
     private static final int STEPS_A_LOOK_UNDER_PRESSURE = 5;

@@ -12,6 +12,9 @@ import java.util.Map;
  * where as many entries from everywhere would leave holes that are emptied by moving what is between them.
  */
 final class OldestSegments {
+    /** So many segments are looked up at a time: all at once would take heap for each pair of group and segment. */
+    private static final int WINDOW = 128;
+
     private final List<Front> fronts = new ArrayList<>();
 
     /** @param spare what each group can let go of */
@@ -33,23 +36,28 @@ final class OldestSegments {
      */
     Map<GroupId, Long> ends(long bytes, Iterable<Segment> byAge) {
         Map<GroupId, Long> ends = new HashMap<>();
+        List<Segment> settled = new ArrayList<>();
+        byAge.forEach(settled::add);
+        settled.removeIf(segment -> !segment.isSettled());
         long sum = 0;
-        for (Segment segment : byAge) {
-            if (sum >= bytes) {
-                break;
+        for (int i = 0; i < settled.size() && sum < bytes; i++) {
+            if (i % WINDOW == 0) {
+                long[] starts = settled.subList(i, Math.min(i + WINDOW, settled.size())).stream()
+                        .mapToLong(Segment::start)
+                        .toArray();
+                fronts.forEach(front -> front.endsInWindow = front.index.endsIn(starts));
             }
-            if (segment.isSettled()) {
-                sum += advancePast(segment, ends);
-            }
+            sum += advancePast(i % WINDOW, ends);
         }
         return ends;
     }
 
-    private long advancePast(Segment segment, Map<GroupId, Long> ends) {
+    /** @param segment its position in the window */
+    private long advancePast(int segment, Map<GroupId, Long> ends) {
         long sum = 0;
         for (Front front : fronts) {
-            if (front.reaches(segment)) {
-                sum += front.advancePast(segment);
+            if (front.endsInWindow[segment] > 0) {
+                sum += front.advanceTo(front.endsInWindow[segment]);
                 ends.put(front.index.group(), front.end);
             }
         }
@@ -60,23 +68,18 @@ final class OldestSegments {
     private static final class Front {
         final GroupIndex index;
         private final SpareEntries spare;
-        private final Map<Segment, Long> endIn;
+        long[] endsInWindow = {};
         long end;
 
         Front(GroupIndex index, SpareEntries spare) {
             this.index = index;
             this.spare = spare;
-            this.endIn = index.endBySegment();
-        }
-
-        boolean reaches(Segment segment) {
-            return endIn.containsKey(segment);
         }
 
         /** Returns the bytes that this gives back, in whichever segments they lie. */
-        long advancePast(Segment segment) {
+        long advanceTo(long endInSegment) {
             long from = end;
-            end = Math.max(end, Math.min(spare.end(), endIn.getOrDefault(segment, 0L)));
+            end = Math.max(end, Math.min(spare.end(), endInSegment));
             return index.bytes(from, Math.min(end, spare.pinnedFirst()))
                     + index.bytes(Math.max(from, spare.pinnedEnd()), end);
         }

@@ -2,13 +2,13 @@ package io.raftmq.store.commitlog;
 
 import io.raftmq.store.DamagedEntryException;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Reclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
+    /** So many groups' indexes are searched in one step: appends wait meanwhile. */
+    private static final int GROUPS_A_STEP = 512;
 
     private final SegmentFiles files;
     private final Groups groups;
@@ -30,7 +32,10 @@ final class Reclaimer {
     private final Set<Segment> stuck = Collections.newSetFromMap(new WeakHashMap<>());
     /** Groups that were moved since segments were last deleted: their bounds are said again, should a copy get lost. */
     private final Set<GroupIndex> moved = new HashSet<>();
+    /** The groups that may still have entries in {@link #emptying}. */
+    private final Deque<GroupIndex> owners = new ArrayDeque<>();
 
+    private @Nullable Segment emptying;
     private long freed;
 
     Reclaimer(SegmentFiles files, Groups groups, LogWriter writer, Relocation relocation) {
@@ -61,15 +66,37 @@ final class Reclaimer {
         deleteDead();
         Segment victim = maxLiveShare > 0 ? victim(maxLiveShare) : null;
         if (victim == null) {
+            emptying = null;
+            owners.clear();
             return false;
         }
         try {
-            moved.addAll(relocation.move(groups.all(), victim, writer.settledPosition()));
+            moved.addAll(relocation.move(nextOwners(victim), victim, writer.settledPosition()));
         } catch (DamagedEntryException stays) {
             LOG.warn("log: {} cannot be emptied: {}", Segment.name(victim.start()), stays.getMessage());
             stuck.add(victim);
         }
         return true;
+    }
+
+    /** Some of the groups that have entries in the segment; a group that has none is not searched again. */
+    private List<GroupIndex> nextOwners(Segment victim) {
+        if (victim != emptying || owners.isEmpty()) {
+            emptying = victim;
+            owners.clear();
+            owners.addAll(groups.all());
+        }
+        List<GroupIndex> next = new ArrayList<>();
+        for (int searched = 0; searched < GROUPS_A_STEP && !owners.isEmpty(); searched++) {
+            GroupIndex index = owners.remove();
+            if (!index.extentsIn(victim).isEmpty()) {
+                next.add(index);
+            }
+        }
+        for (int i = next.size() - 1; i >= 0; i--) {
+            owners.addFirst(next.get(i));
+        }
+        return next;
     }
 
     private void deleteDead() throws IOException {
@@ -100,6 +127,7 @@ final class Reclaimer {
             boolean goes = (marker != null && dead.contains(marker)) || (damaged && damageGoes);
             if (goes && !index.present() && !damaged && !othersRemain) {
                 index.dropMarker();
+                groups.forgetIfUnused(index.group());
             } else if (goes || (index.present() && moved.contains(index))) {
                 markers.add(MarkerRequest.again(index));
             }
@@ -123,15 +151,11 @@ final class Reclaimer {
     }
 
     private @Nullable Segment victim(double maxLiveShare) {
-        Map<Segment, Long> live = new HashMap<>();
-        for (GroupIndex index : groups.all()) {
-            index.addBytesBySegment(live);
-        }
         for (Segment segment : files.all()) {
             if (segment.isSettled()
                     && segment.liveEntries() > 0
                     && !stuck.contains(segment)
-                    && isWorthEmptying(segment, live.getOrDefault(segment, 0L), maxLiveShare)) {
+                    && isWorthEmptying(segment, segment.liveBytes(), maxLiveShare)) {
                 return segment;
             }
         }

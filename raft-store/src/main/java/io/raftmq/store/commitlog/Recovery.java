@@ -1,12 +1,9 @@
 package io.raftmq.store.commitlog;
 
-import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +37,6 @@ final class Recovery {
     /** @param maxBatch the highest batch number met */
     record Result(@Nullable Tail main, @Nullable Tail cold, long maxBatch) {}
 
-    private record Loaded(Segment segment, SegmentContents contents) {}
-
-    private record MovedRun(Segment segment, GroupId group, ContentRun run) {}
-
     Result run() throws IOException {
         Set<String> names = new TreeSet<>(files.disk().list());
         List<Segment> main = new ArrayList<>();
@@ -58,12 +51,11 @@ final class Recovery {
                 files.disk().delete(name);
             }
         }
-        List<Loaded> loadedMain = new ArrayList<>();
-        List<Loaded> loadedCold = new ArrayList<>();
+        List<RecoveredSegment> loadedMain = new ArrayList<>();
+        List<RecoveredSegment> loadedCold = new ArrayList<>();
         Tail mainTail = load(main, names, loadedMain);
         Tail coldTail = load(cold, names, loadedCold);
-        loadedCold.forEach(this::anyonesDamage);
-        putTogether(loadedMain, movedRuns(loadedCold));
+        putTogether(loadedMain, loadedCold);
         return new Result(mainTail, coldTail, maxBatch);
     }
 
@@ -101,7 +93,8 @@ final class Recovery {
     }
 
     /** Reads what a stream's segments, given in order, say. Answers the one to go on in, if there is one. */
-    private @Nullable Tail load(List<Segment> stream, Set<String> names, List<Loaded> into) throws IOException {
+    private @Nullable Tail load(List<Segment> stream, Set<String> names, List<RecoveredSegment> into)
+            throws IOException {
         Tail tail = null;
         boolean finished = false;
         long synced = -1;
@@ -133,7 +126,7 @@ final class Recovery {
             }
             segment.end(scan.end());
             files.found(segment);
-            into.add(0, new Loaded(segment, scan.contents()));
+            into.add(0, new RecoveredSegment(segment, scan.contents()));
             if (!finished) {
                 settle(segment, scan);
             }
@@ -153,17 +146,15 @@ final class Recovery {
         return tail;
     }
 
-    private void sealedAlready(Segment segment, Sidecar sidecar, List<Loaded> into) throws IOException {
+    private void sealedAlready(Segment segment, Sidecar sidecar, List<RecoveredSegment> into) throws IOException {
         if (sidecar.end() > segment.allocated()) {
             groups.damage(Segment.name(segment.start()) + " is shorter than its index says");
         }
         segment.end(Math.min(sidecar.end(), segment.allocated()));
-        SegmentContents contents = sidecar.contents();
         segment.sealed(sidecar);
-        segment.settle(contents);
         files.found(segment);
         files.trim(segment);
-        into.add(0, new Loaded(segment, contents));
+        into.add(0, new RecoveredSegment(segment, null));
     }
 
     /** What was cut must not be met again. Until a sidecar tells of damage, it may be the only sign of it. */
@@ -188,46 +179,30 @@ final class Recovery {
         segment.force();
     }
 
-    private static List<MovedRun> movedRuns(List<Loaded> cold) {
-        List<MovedRun> moved = new ArrayList<>();
-        for (Loaded loaded : cold) {
-            for (Map.Entry<GroupId, GroupContents> group :
-                    loaded.contents.groups().entrySet()) {
-                group.getValue().runs.forEach(run -> moved.add(new MovedRun(loaded.segment, group.getKey(), run)));
-            }
+    private void putTogether(List<RecoveredSegment> main, List<RecoveredSegment> cold) throws IOException {
+        MovedRuns moved = new MovedRuns(groups);
+        for (RecoveredSegment each : cold) {
+            SegmentContents contents = each.load();
+            anyonesDamage(contents);
+            moved.add(each, contents);
         }
-        moved.sort(Comparator.comparingLong(each -> each.run.key));
-        return moved;
-    }
-
-    private void putTogether(List<Loaded> main, List<MovedRun> moved) {
-        int next = 0;
-        for (Loaded loaded : main) {
+        for (RecoveredSegment each : main) {
+            Segment segment = each.segment();
             // A segment's net effect is at its end, so what was moved while it was being written comes before it.
-            long end = loaded.segment.start() + loaded.segment.end();
-            while (next < moved.size() && moved.get(next).run.key <= end) {
-                apply(moved.get(next++));
-            }
-            anyonesDamage(loaded);
-            loaded.contents
-                    .groups()
-                    .forEach((group, contents) -> groups.of(group).recover(loaded.segment, contents));
+            moved.applyUpTo(segment.start() + segment.end());
+            SegmentContents contents = each.load();
+            anyonesDamage(contents);
+            contents.groups().forEach((group, ofGroup) -> groups.of(group).recover(segment, ofGroup));
         }
-        while (next < moved.size()) {
-            apply(moved.get(next++));
-        }
+        moved.applyUpTo(Long.MAX_VALUE);
         groups.all().forEach(GroupIndex::recovered);
     }
 
     /** Groups that are erased later in the log get over it. */
-    private void anyonesDamage(Loaded loaded) {
-        String why = loaded.contents.damage();
+    private void anyonesDamage(SegmentContents contents) {
+        String why = contents.damage();
         if (why != null) {
             groups.damage(why);
         }
-    }
-
-    private void apply(MovedRun moved) {
-        groups.of(moved.group).recoverMoved(moved.segment, moved.run);
     }
 }

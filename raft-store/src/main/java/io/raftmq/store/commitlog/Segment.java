@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ final class Segment {
     private final SegmentHeader header;
     private final DiskFile file;
     private final AtomicInteger liveEntries = new AtomicInteger();
+    private final AtomicLong liveBytes = new AtomicLong();
     /** One for the log itself, one for each reader. */
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -151,8 +153,14 @@ final class Segment {
         return liveEntries.get();
     }
 
-    void addLive(long entries) {
+    /** The bytes of the live entries' records, about. */
+    long liveBytes() {
+        return liveBytes.get();
+    }
+
+    void addLive(long entries, long bytes) {
         liveEntries.addAndGet((int) entries);
+        liveBytes.addAndGet(bytes);
     }
 
     /** Fills {@code into} from {@code offset} on. */

@@ -18,13 +18,15 @@ final class Sidecar implements AutoCloseable {
     private static final int CHUNK = 64 << 10;
 
     private final DiskFile file;
-    private final byte[] directory;
+    private final int directoryLength;
+    private final int directoryCrc;
     private final long end;
     private final int entries;
 
     private Sidecar(DiskFile file, byte[] directory, long end, int entries) {
         this.file = file;
-        this.directory = directory;
+        this.directoryLength = directory.length;
+        this.directoryCrc = Checksums.of(ByteBuffer.wrap(directory));
         this.end = end;
         this.entries = entries;
     }
@@ -125,14 +127,20 @@ final class Sidecar implements AutoCloseable {
         return new Sidecar(file, directory, all.getLong(32), entries);
     }
 
-    /** What the segment says of its groups; the entries' places stay here. */
-    SegmentContents contents() {
-        return SidecarDirectory.decode(ByteBuffer.wrap(directory));
+    /** Reads what the segment says of its groups; the entries' places stay here. */
+    SegmentContents contents() throws IOException {
+        ByteBuffer directory = ByteBuffer.allocate(directoryLength);
+        file.read(directory, HEADER);
+        if (Checksums.of(directory.flip()) != directoryCrc) {
+            throw new IOException("a segment's index file has changed since its checksum was verified");
+        }
+        return SidecarDirectory.decode(directory);
     }
 
-    /** Whether it says the same of all groups; the entries' places are not compared. */
+    /** Whether it says the same of all groups, by the checksum; the entries' places are not compared. */
     boolean sameDirectory(SegmentContents contents) {
-        return Arrays.equals(directory, SidecarDirectory.encode(contents));
+        byte[] other = SidecarDirectory.encode(contents);
+        return other.length == directoryLength && Checksums.of(ByteBuffer.wrap(other)) == directoryCrc;
     }
 
     /** Where the segment ends. */
@@ -146,7 +154,7 @@ final class Sidecar implements AutoCloseable {
             return EntryTable.LOST;
         }
         ByteBuffer place = ByteBuffer.allocate(8);
-        file.read(place, HEADER + directory.length + ordinal * 8L);
+        file.read(place, HEADER + directoryLength + ordinal * 8L);
         return place.getLong(0);
     }
 

@@ -243,6 +243,7 @@ public final class GroupHost implements AutoCloseable {
     /** The vote goes last but one: as long as the note of the erasure stands, it is finished at the next open. */
     private static void erase(GroupId id, CommitLog commitLog, StateStore state) {
         commitLog.erase(id);
+        commitLog.release(id);
         commitLog.votes().erase(id);
         state.finishErase(id);
     }
