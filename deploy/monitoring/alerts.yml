@@ -55,6 +55,15 @@ groups:
             That needs all other replicas of the partition alive, and a majority without this one. /health/ready of the node
             names the replicas. Look at its disk, too. See "A replica in quarantine".
 
+      - alert: RaftmqStateMismatch
+        expr: increase(raftmq_state_mismatches_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Replicas of a group on {{ $labels.instance }} have different states at the same index
+          description: >-
+            A replica that differs from a majority is quarantined and rebuilt; without a majority nothing is changed. Search the
+            nodes' logs for "state mismatch". See docs/operations/state-check.md.
+
       # Between disk.trim.percent (85) and disk.refuse.percent (92): who changes those changes this.
       - alert: RaftmqDiskNearlyFull
         expr: raftmq_disk_used_percent > 88

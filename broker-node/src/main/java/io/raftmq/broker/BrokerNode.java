@@ -224,6 +224,9 @@ public final class BrokerNode implements AutoCloseable {
         }
         host.start();
         agent.start();
+        if (config.limits().stateCheckInterval().toMillis() > 0) {
+            store.stateChecks().start(config.limits().stateCheckInterval());
+        }
         access.serve(meta);
         dispatcher.serve(Handlers.serving(
                 config,

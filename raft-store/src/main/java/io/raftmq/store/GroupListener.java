@@ -15,6 +15,12 @@ public interface GroupListener {
      */
     void onCommitted(List<CommittedEntry> entries);
 
+    /**
+     * Runs {@code task} when all entries delivered so far are written to the state, and before any later one is. The task is
+     * short. A listener that does not run it takes part in state checks only while its group is idle.
+     */
+    default void afterApplied(Runnable task) {}
+
     /** This node leads from now on, under {@code term}; everything committed before has been delivered. */
     void onLeaderStart(long term);
 

@@ -145,6 +145,7 @@ final class NodeMetrics implements AutoCloseable {
                 n -> n.counters().heldBackSeconds());
         DirectReadMetrics.register(registry, node);
         MachineMetrics.register(registry, node);
+        StateCheckMetrics.register(registry, node);
         ClaimMetrics.register(registry, node.counters().claims());
         StoryMetrics.register(registry, node.counters().stories());
         RetryMetrics.register(registry, node);

@@ -102,7 +102,32 @@ public record BrokerConfig(
             Duration retentionCheck,
             long carryFromBytes,
             Duration keepDeparted,
-            Duration rebuildAfter) {}
+            Duration rebuildAfter,
+            Duration stateCheckInterval) {
+        /** With the default of {@code state.check.interval}. */
+        public Limits(
+                Duration requestTimeout,
+                long backlogBytes,
+                int backlogRequests,
+                int parkedPolls,
+                int catchUpCpuPercent,
+                Duration retentionCheck,
+                long carryFromBytes,
+                Duration keepDeparted,
+                Duration rebuildAfter) {
+            this(
+                    requestTimeout,
+                    backlogBytes,
+                    backlogRequests,
+                    parkedPolls,
+                    catchUpCpuPercent,
+                    retentionCheck,
+                    carryFromBytes,
+                    keepDeparted,
+                    rebuildAfter,
+                    Duration.ofMillis(new SettingValues(Map.of(), Map.of()).number(Setting.STATE_CHECK_INTERVAL)));
+        }
+    }
 
     /**
      * Reads a properties file (UTF-8), overridden by the environment.
@@ -198,7 +223,8 @@ public record BrokerConfig(
                         Duration.ofMillis(values.number(Setting.RETENTION_CHECK)),
                         values.number(Setting.RETENTION_CARRY_FROM),
                         Duration.ofMillis(values.number(Setting.PARTITION_KEEP_DEPARTED)),
-                        Duration.ofMillis(values.number(Setting.PARTITION_REBUILD_AFTER))),
+                        Duration.ofMillis(values.number(Setting.PARTITION_REBUILD_AFTER)),
+                        Duration.ofMillis(values.number(Setting.STATE_CHECK_INTERVAL))),
                 values.integer(Setting.NODE_LOOPS),
                 values.integer(Setting.FEATURE_LEVEL),
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),

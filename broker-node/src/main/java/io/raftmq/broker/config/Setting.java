@@ -317,6 +317,14 @@ public enum Setting {
             604_800_000,
             "How long a replica must have been damaged before it is left out, erased and made anew from the others."
                     + " The metadata leader's value counts."),
+    STATE_CHECK_INTERVAL(
+            "state.check.interval",
+            ValueKind.DURATION,
+            "6h",
+            0,
+            31_536_000_000L,
+            "How often this node compares the state of the replicas of each group that it leads. 0: never; it still takes"
+                    + " part in the checks of other leaders."),
 
     FEATURE_LEVEL(
             "feature.level",

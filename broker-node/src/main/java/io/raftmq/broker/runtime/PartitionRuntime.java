@@ -270,6 +270,11 @@ public final class PartitionRuntime implements GroupListener {
     }
 
     @Override
+    public void afterApplied(Runnable task) {
+        mailbox.submit(task);
+    }
+
+    @Override
     public void onLeaderStart(long term) {
         mailbox.submit(() -> replica.lead(term));
     }

@@ -42,6 +42,11 @@ final class MetaGroupListener implements GroupListener {
     }
 
     @Override
+    public void afterApplied(Runnable task) {
+        task.run();
+    }
+
+    @Override
     public void onLeaderStart(long term) {
         onLoop(ready -> ready.lead(term));
     }

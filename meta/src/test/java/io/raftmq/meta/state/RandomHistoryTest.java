@@ -23,8 +23,11 @@ import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.EntryCodec;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.StateBatch;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -71,6 +74,45 @@ class RandomHistoryTest {
         assertThat(refusals).isLessThan(STEPS * 3 / 4);
         assertThat(ImageStore.load(world.state, 1)).isEqualTo(world.image);
         assertThat(replayed(world, random)).isEqualTo(world.image);
+        checkStoredBytes(world, random);
+    }
+
+    /** The state check compares stored bytes: they must not depend on how entries are batched, or on restarts. */
+    private static void checkStoredBytes(World world, Random random) {
+        MemoryState steady = new MemoryState();
+        MemoryState restarted = new MemoryState();
+        MetadataImage image = MetadataImage.EMPTY;
+        for (int from = 0; from < world.log.size(); ) {
+            int to = Math.min(world.log.size(), from + 1 + random.nextInt(9));
+            image = store(world, from, to, image, steady);
+            for (; from < to; from++) {
+                store(world, from, from + 1, ImageStore.load(restarted, world.supported), restarted);
+            }
+            assertThat(bytes(restarted)).as("at index %s", to).isEqualTo(bytes(steady));
+        }
+        assertThat(bytes(steady)).isEqualTo(bytes(world.state));
+    }
+
+    private static MetadataImage store(World world, int from, int to, MetadataImage image, MemoryState state) {
+        Changes changes = new Changes(image, world.supported);
+        for (int index = from + 1; index <= to; index++) {
+            changes.apply(EntryCodec.decode(world.log.get(index - 1), index, world.supported), index);
+        }
+        try (StateBatch batch = state.newBatch()) {
+            changes.write(batch);
+            batch.commit(to, 1);
+        }
+        return changes.image();
+    }
+
+    private static List<String> bytes(MemoryState state) {
+        List<String> found = new ArrayList<>();
+        HexFormat hex = HexFormat.of();
+        state.scan(
+                new byte[0],
+                new byte[] {(byte) 0xff},
+                (key, value) -> found.add(hex.formatHex(key) + "=" + hex.formatHex(value)));
+        return found;
     }
 
     private static void check(MetadataImage image) {

@@ -31,6 +31,10 @@ interface GroupContext {
     /** Whether the committed empty entry begins the leadership that it was proposed for: it may be over again. */
     boolean leadsOn(LeadAgain.Marker committed);
 
+    /** What a state check wants to be run at each empty entry; null if none does. */
+    @Nullable
+    Runnable taskAtEmptyEntries();
+
     /** Takes this replica out of action for good. Returns at once; may be called from any thread, more than once. */
     void quarantine(String why, @Nullable Throwable cause);
 }

@@ -12,6 +12,7 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
+import io.raftmq.store.check.StateChecks;
 import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.commitlog.LogUsage;
 import io.raftmq.store.state.StateOptions;
@@ -43,6 +44,7 @@ public final class GroupHost implements AutoCloseable {
     private final HostResources resources;
     private final Housekeeping housekeeping;
     private final DiskWatchdog diskWatchdog;
+    private final StateChecks stateChecks;
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
     /** Held while a group is started or erased, so that neither meets the other half done. */
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
@@ -50,6 +52,7 @@ public final class GroupHost implements AutoCloseable {
     private GroupHost(HostResources resources) {
         this.resources = resources;
         this.diskWatchdog = new DiskWatchdog(resources, groups.values());
+        this.stateChecks = StateCheckService.open(resources, groups);
         this.housekeeping = new Housekeeping(
                 resources.options().self().toString(),
                 resources.options().state().flushInterval(),
@@ -153,6 +156,11 @@ public final class GroupHost implements AutoCloseable {
         return resources.commitLog().endsOfOldest(spare, bytes);
     }
 
+    /** See {@link io.raftmq.store.raft.RaftStore#stateChecks}. */
+    public StateChecks stateChecks() {
+        return stateChecks;
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#logWrites}. */
     public Durations logWrites() {
         return resources.commitLog().writes();
@@ -189,6 +197,7 @@ public final class GroupHost implements AutoCloseable {
     public void close() {
         waitNoMore();
         diskWatchdog.close();
+        stateChecks.close();
         housekeeping.close();
         List<CompletableFuture<Void>> stops = new ArrayList<>();
         for (HostedGroup group : groups.values()) {

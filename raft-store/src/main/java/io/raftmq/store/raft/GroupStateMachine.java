@@ -175,7 +175,12 @@ final class GroupStateMachine extends StateMachineAdapter {
                     beginToLead(each.again().term());
                 }
                 if (!each.payload().hasRemaining()) {
-                    // The store's own: see MembershipChanges and LeadAgain.
+                    // The store's own: see MembershipChanges, LeadAgain and the state check.
+                    Runnable task = group.taskAtEmptyEntries();
+                    if (task != null) {
+                        handOver(entries);
+                        listener.afterApplied(task);
+                    }
                     continue;
                 }
                 if (each.index() <= lastAtStart) {

@@ -60,7 +60,7 @@ final class MembershipChanges {
      * to an append; one that had nothing to catch up with may have answered before JRaft began to look, and in an idle
      * group the change would then never go on. If the node is too busy to take it, other entries do the same.
      */
-    private void nudge() {
+    void nudge() {
         Tasks.apply(node, new Task(ByteBuffer.allocate(0), status -> LOG.debug("{}: nudged: {}", group, status)));
     }
 

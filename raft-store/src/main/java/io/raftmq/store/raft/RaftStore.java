@@ -11,6 +11,7 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
+import io.raftmq.store.check.StateChecks;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +108,11 @@ public final class RaftStore implements AutoCloseable {
      */
     public Map<GroupId, Long> endsOfOldest(Map<GroupId, SpareEntries> spare, long bytes) {
         return host.endsOfOldest(spare, bytes);
+    }
+
+    /** Compares the replicas of the groups that this node leads, once started. Closed with the store. */
+    public StateChecks stateChecks() {
+        return host.stateChecks();
     }
 
     /** How long each write to the log took since the store was opened, with the sync if one was asked for. */

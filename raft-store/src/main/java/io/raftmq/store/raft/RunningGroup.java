@@ -16,8 +16,10 @@ import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
+import io.raftmq.store.check.CheckedReplica;
 import io.raftmq.store.commitlog.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
+import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.nio.ByteBuffer;
@@ -30,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One replica that runs: a JRaft node with our log, votes, snapshots and state machine around it. */
-final class RunningGroup implements HostedGroup, GroupContext {
+final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(RunningGroup.class);
 
     private final HostResources host;
@@ -59,6 +61,7 @@ final class RunningGroup implements HostedGroup, GroupContext {
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
+    private volatile @Nullable Runnable taskAtEmptyEntries;
 
     /** Puts the parts together; {@link #run} starts them. */
     RunningGroup(HostResources host, GroupOptions options, GroupListener listener, SnapshotMark mark, Runnable onStop) {
@@ -385,7 +388,33 @@ final class RunningGroup implements HostedGroup, GroupContext {
         life.end();
     }
 
-    private boolean inAction() {
+    @Override
+    public RocksStateSnapshot stateSnapshot() {
+        return state.snapshot();
+    }
+
+    @Override
+    public void appendEmptyEntry() {
+        changes.nudge();
+    }
+
+    @Override
+    public void atEmptyEntries(@Nullable Runnable task) {
+        taskAtEmptyEntries = task;
+    }
+
+    @Override
+    public @Nullable Runnable taskAtEmptyEntries() {
+        return taskAtEmptyEntries;
+    }
+
+    @Override
+    public void quarantineDiverged(String why) {
+        quarantine(why, null);
+    }
+
+    @Override
+    public boolean inAction() {
         return life.isRunning() && !quarantined.get() && !stopped.get();
     }
 }

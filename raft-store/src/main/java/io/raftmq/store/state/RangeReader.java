@@ -49,6 +49,19 @@ final class RangeReader implements StateReader {
                 db -> scan(db, StateKeys.join(base, from), StateKeys.successor(base), base.length, visitor));
     }
 
+    /** As {@link #scanFrom}, but it does not fill the block cache, and a read error fails only this call instead of the node. */
+    void scanInBackground(byte[] from, Visitor visitor) {
+        byte[] base = prefix.get();
+        database.run("scan the state", db -> {
+            try (Slice end = new Slice(StateKeys.successor(base));
+                    ReadOptions options = options().setFillCache(false).setIterateUpperBound(end)) {
+                iterate(db, options, StateKeys.join(base, from), base.length, visitor);
+            } catch (RocksDBException e) {
+                throw new StateException("RocksDB failed to scan the state", e);
+            }
+        });
+    }
+
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
         byte[] base = prefix.get();
@@ -69,8 +82,14 @@ final class RangeReader implements StateReader {
 
     private void scan(RocksDB db, byte[] from, byte[] to, int prefixLength, Visitor visitor) throws RocksDBException {
         try (Slice end = new Slice(to);
-                ReadOptions options = options().setIterateUpperBound(end);
-                RocksIterator iterator = db.newIterator(options)) {
+                ReadOptions options = options().setIterateUpperBound(end)) {
+            iterate(db, options, from, prefixLength, visitor);
+        }
+    }
+
+    private static void iterate(RocksDB db, ReadOptions options, byte[] from, int prefixLength, Visitor visitor)
+            throws RocksDBException {
+        try (RocksIterator iterator = db.newIterator(options)) {
             iterator.seek(from);
             while (iterator.isValid() && visitor.visit(tail(iterator.key(), prefixLength), iterator.value())) {
                 iterator.next();

@@ -82,6 +82,16 @@ public final class RocksStateSnapshot implements StateSnapshot {
         }
     }
 
+    /** See {@link RangeReader#scanInBackground}. */
+    void scanInBackground(byte[] from, Visitor visitor) {
+        enter();
+        try {
+            reader.scanInBackground(from, visitor);
+        } finally {
+            leave();
+        }
+    }
+
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
         enter();

@@ -124,6 +124,11 @@ final class Applier implements GroupListener {
     }
 
     @Override
+    public void afterApplied(Runnable task) {
+        loop.execute(task);
+    }
+
+    @Override
     public void onLeaderStart(long term) {
         leaderTerm = term;
     }
