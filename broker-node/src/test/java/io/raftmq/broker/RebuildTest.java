@@ -3,6 +3,9 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.wire.proto.PartitionInfo;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.CommitLogOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,8 +33,17 @@ class RebuildTest {
             Nodes.await("led by the preferred node", () -> cluster.leaderOf(uid) == all.get(0));
             int victim = all.get(1);
             int other = all.get(2);
+            GroupId group = new GroupId(uid, 0);
+            Nodes.await(
+                    "applied on the victim",
+                    () -> cluster.node(victim)
+                            .view()
+                            .store()
+                            .group(group)
+                            .map(replica -> replica.state().appliedIndex() > 1)
+                            .orElse(false));
             cluster.stop(victim);
-            LogDamage.flipAByteOf(TestCluster.body(3), cluster.directory(victim));
+            loseEntries(cluster.directory(victim), group);
             cluster.stop(other); // so that nobody can make it anew before it was looked at
             cluster.start(victim);
             BrokerNode damaged = cluster.node(victim);
@@ -52,6 +64,18 @@ class RebuildTest {
             cluster.stop(other);
             cluster.produce(uid, 10);
             assertThat(cluster.fetchAll(uid)).containsExactlyElementsOf(TestCluster.bodies(11));
+        }
+    }
+
+    /** A corrupt entry would be repaired; entries that the state has applied and the log lacks cannot be. */
+    private static void loseEntries(Path data, GroupId group) {
+        CommitLogOptions options = CommitLogOptions.of(data.resolve("store/log"))
+                .withSegments(16 << 20, 1 << 20)
+                .withLimits(Long.MAX_VALUE, 0, 2);
+        try (CommitLog log = CommitLog.open(options, (what, cause) -> {
+            throw new AssertionError(what, cause);
+        })) {
+            log.group(group).truncateSuffix(1);
         }
     }
 

@@ -43,10 +43,11 @@ public interface RaftGroup {
     CompletableFuture<Void> catchUp();
 
     /**
-     * Where an entry's payload lies in the CommitLog, for transfer from segment to socket. The caller closes the slice.
+     * Where an entry's payload lies in the CommitLog, for transfer from segment to socket. The caller closes the slice. Blocks; for a few
+     * seconds if the entry is corrupt and is being repaired from a peer.
      *
      * @throws EntryGoneException if the index was trimmed or is not in the log
-     * @throws DamagedEntryException if the entry's bytes fail their CRC32C
+     * @throws DamagedEntryException if the entry's bytes fail their CRC32C and could not be repaired
      */
     LogSlice slice(long index);
 

@@ -29,6 +29,8 @@ public final class CommitLog implements AutoCloseable {
     private final LogAssembly parts;
     private final LogThreads threads;
     private final VoteJournal votes;
+    private final LogRepair repair;
+    private final LogScrub scrub;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Map<GroupId, GroupView> views = new ConcurrentHashMap<>();
 
@@ -36,6 +38,8 @@ public final class CommitLog implements AutoCloseable {
         this.parts = parts;
         this.threads = threads;
         this.votes = new VoteJournal(parts.votes(), threads);
+        this.repair = new LogRepair(parts, threads);
+        this.scrub = new LogScrub(parts, threads, repair);
     }
 
     /**
@@ -140,6 +144,16 @@ public final class CommitLog implements AutoCloseable {
     /** Raft's (term, vote) of all groups. */
     public VoteJournal votes() {
         return votes;
+    }
+
+    /** Replaces corrupt entries. */
+    public LogRepair repair() {
+        return repair;
+    }
+
+    /** Verifies the log's files. */
+    public LogScrub scrub() {
+        return scrub;
     }
 
     /** How long each write took since the log was opened, with the sync if one was asked for. */

@@ -53,7 +53,7 @@ final class ContentsReplay {
                         batch.trailer().orderKey(),
                         place);
                 if (run.type() != RecordHeader.BOUNDS && (each == null || !each.intact())) {
-                    damage(run.group(), "entry " + index + " is damaged in " + where);
+                    damage(run.group(), DamageReasons.corruptEntry(index, where));
                 }
             }
         }

@@ -61,9 +61,7 @@ final class GroupContents {
     }
 
     void damage(String why) {
-        if (damage == null) {
-            damage = why;
-        }
+        damage = DamageReasons.worse(damage, why);
     }
 
     /** The segment that told of the group's damage is gone. */

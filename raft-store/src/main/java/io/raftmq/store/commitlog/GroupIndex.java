@@ -112,7 +112,7 @@ final class GroupIndex {
         synced = Math.min(synced, newLast);
         present = true;
         marker = segment;
-        if (damage != null) {
+        if (DamageReasons.isPermanent(damage)) {
             contents.stillDamaged();
         }
     }
@@ -142,8 +142,12 @@ final class GroupIndex {
     }
 
     synchronized void damage(String why) {
-        if (damage == null) {
-            damage = why;
+        damage = DamageReasons.worse(damage, why);
+    }
+
+    synchronized void forgetRepairableDamage() {
+        if (DamageReasons.isRepairable(damage)) {
+            damage = null;
         }
     }
 

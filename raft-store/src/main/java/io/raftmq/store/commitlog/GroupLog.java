@@ -49,6 +49,11 @@ public interface GroupLog {
      */
     LogRecord read(long index);
 
+    /** An entry's kind, also where its payload is corrupt. Throws as {@link #read} if the record's header is. */
+    default LogRecord.Kind kind(long index) {
+        return read(index).kind();
+    }
+
     /** As {@link #read}, without copying: where the payload lies. */
     LogSlice slice(long index);
 

@@ -117,6 +117,13 @@ final class GroupView implements GroupLog {
     }
 
     @Override
+    public LogRecord.Kind kind(long entry) {
+        RecordHeader header = reader.header(index, entry);
+        LogRecord.Kind kind = header == null ? null : KindCode.kind(header.kind());
+        return kind == null ? read(entry).kind() : kind;
+    }
+
+    @Override
     public LogSlice slice(long entry) {
         return reader.slice(index, entry);
     }

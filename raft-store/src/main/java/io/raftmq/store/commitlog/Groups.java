@@ -44,6 +44,11 @@ final class Groups {
         return indexes.values();
     }
 
+    @Nullable
+    GroupIndex find(GroupId group) {
+        return indexes.get(group);
+    }
+
     /** Every group is damaged, and so is each that is heard of later, until it is erased. */
     void damage(String why) {
         damage = why;

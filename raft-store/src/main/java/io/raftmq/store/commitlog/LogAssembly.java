@@ -16,6 +16,8 @@ record LogAssembly(
         LogCore core,
         VoteFile votes,
         RecordReader reader,
+        Relocation relocation,
+        Reclaimer reclaimer,
         LogCounters counters) {
     private static final int BUFFER_BYTES = 4 << 20;
     /** Batch numbers continue well above what was ever written, cut batches included. */
@@ -56,7 +58,8 @@ record LogAssembly(
         Reclaimer reclaimer = new Reclaimer(files, groups, writer, relocation);
         ReclaimPressure pressure = new ReclaimPressure(options.relocateShare(), files::bytes, writer::left);
         LogCore core = new LogCore(writer, reclaimer, votes, pressure, faults);
-        return new LogAssembly(options, disk, files, groups, writer, core, votes, reader, counters);
+        return new LogAssembly(
+                options, disk, files, groups, writer, core, votes, reader, relocation, reclaimer, counters);
     }
 
     private static SegmentAppender fresh(Segment segment, WriteBuffer out, CommitLogOptions options) {

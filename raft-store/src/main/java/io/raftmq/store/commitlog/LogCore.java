@@ -52,6 +52,8 @@ final class LogCore {
                 request.fail(new IllegalStateException("the log has failed and takes nothing more", failure));
             } else if (request instanceof VoteRequest ballot) {
                 ballots.add(ballot);
+            } else if (request instanceof ExclusiveTask task) {
+                run(task.what, List.of(task), task::run);
             } else if (request instanceof SyncRequest sync) {
                 syncs.add(sync);
             } else if (request instanceof ReclaimRequest reclaim) {

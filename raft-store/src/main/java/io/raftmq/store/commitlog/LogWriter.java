@@ -140,7 +140,18 @@ final class LogWriter {
     }
 
     private void roll(LogRequest first) throws IOException {
-        Segment next = space.takeNext(first.bytes() + BatchTrailer.size(first.runs()));
+        roll(first.bytes() + BatchTrailer.size(first.runs()));
+    }
+
+    /** Goes on in a new segment if {@code segment} is the open one. */
+    void close(Segment segment) throws IOException {
+        if (stream.segment() == segment) {
+            roll(BatchTrailer.size(0));
+        }
+    }
+
+    private void roll(long firstBytes) throws IOException {
+        Segment next = space.takeNext(firstBytes);
         publish();
         stream.roll(next, stream.position());
         markSynced();

@@ -56,7 +56,8 @@ final class MarkerRequest extends LogRequest {
 
     @Override
     void place(SegmentAppender to) throws IOException {
-        byte unlessErased = index.damage() == null ? 0 : RecordHeader.DAMAGED;
+        // A corrupt entry needs no marker: its segment stays, and tells of it, for as long as the entry is live.
+        byte unlessErased = DamageReasons.isPermanent(index.damage()) ? RecordHeader.DAMAGED : 0;
         to.addBounds(erase ? RecordHeader.ERASED : unlessErased, index.group(), first, last);
     }
 

@@ -166,7 +166,10 @@ final class Reclaimer {
      * What was moved goes to a segment like the one it would be moved from, with as much around each record: there only what
      * has died since counts, or it would be moved for ever.
      */
-    private static boolean isWorthEmptying(Segment segment, long live, double maxLiveShare) {
+    private boolean isWorthEmptying(Segment segment, long live, double maxLiveShare) {
+        if (segment.isCorrupt() && writer.left() > 2 * live) {
+            return true;
+        }
         return segment.header().cold()
                 ? segment.liveEntries() < segment.entriesAtEnd() && live <= maxLiveShare * segment.entryBytesAtEnd()
                 : live <= maxLiveShare * segment.end();

@@ -2,6 +2,7 @@ package io.raftmq.store.commitlog;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.EntryGoneException;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +34,32 @@ final class RecordReader {
     private final Executor background;
     private final DirectReads direct;
     private final RecentPlaces checked = new RecentPlaces(CHECK_NANOS, System::nanoTime);
+    private volatile Consumer<CorruptEntry> onCorruption = entry -> {};
 
     /** @param block {@link Disk#block} */
     RecordReader(Sealer sealer, Executor background, int block) {
         this.direct = new DirectReads(block, System::nanoTime);
         this.sealer = sealer;
         this.background = background;
+    }
+
+    void onCorruption(Consumer<CorruptEntry> listener) {
+        onCorruption = listener;
+    }
+
+    /** The entry's record header, whatever the state of its payload; null if it is corrupt, or the entry is gone. */
+    @Nullable
+    RecordHeader header(GroupIndex index, long entry) {
+        try {
+            EntryPlace place = hold(index, entry);
+            try {
+                return load(index.group(), place, Spot::header);
+            } finally {
+                place.segment().release();
+            }
+        } catch (IOException | EntryGoneException e) {
+            return null;
+        }
     }
 
     LogRecord read(GroupIndex index, long entry) {
@@ -128,7 +150,11 @@ final class RecordReader {
         T found;
         try {
             found = load(index.group(), place, reading);
-            if (found == null && place.isInSidecar() && repaired(segment)) {
+            // An intact header at the place shows that the index file is right.
+            if (found == null
+                    && place.isInSidecar()
+                    && load(index.group(), place, Spot::header) == null
+                    && repaired(segment)) {
                 found = load(index.group(), place, reading);
             }
         } catch (IOException e) {
@@ -136,11 +162,13 @@ final class RecordReader {
             DamagedEntryException lost = new DamagedEntryException(name(index, entry) + " cannot be read from "
                     + Segment.name(segment.start()) + ": " + e.getMessage());
             lost.initCause(e);
+            onCorruption.accept(new CorruptEntry(index.group(), entry, place.term()));
             throw lost;
         } finally {
             segment.release();
         }
         if (found == null) {
+            onCorruption.accept(new CorruptEntry(index.group(), entry, place.term()));
             throw new DamagedEntryException(name(index, entry) + " is damaged in " + Segment.name(segment.start()));
         }
         return found;

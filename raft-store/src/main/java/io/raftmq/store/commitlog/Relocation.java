@@ -47,9 +47,13 @@ final class Relocation {
     }
 
     /** Entries of one group and one extent, read and verified. */
-    private record Piece(GroupIndex index, Extent from, List<LogRecord> records) {
+    private record Piece(GroupIndex index, Segment from, List<LogRecord> records) {
         long first() {
-            return from.first;
+            return records.get(0).index();
+        }
+
+        long term() {
+            return records.get(0).term();
         }
     }
 
@@ -75,6 +79,18 @@ final class Relocation {
         return write(pieces, key);
     }
 
+    /** Writes a good copy of an entry that lies in {@code from}, a closed segment, and lets the index follow. */
+    void replace(GroupIndex index, Segment from, LogRecord record, long key) throws IOException {
+        write(new ArrayList<>(List.of(new Piece(index, from, List.of(record)))), key);
+    }
+
+    /** Goes on in a new segment if {@code segment} is the cold stream's open one. */
+    void close(Segment segment, long key) throws IOException {
+        if (cold != null && cold.segment() == segment) {
+            cold.roll(files.create(true, 0), key);
+        }
+    }
+
     /** Reads what of an extent fits {@code room}, one entry at least. Answers its size. */
     private long read(GroupIndex index, Extent extent, long room, List<Piece> into) {
         List<LogRecord> records = new ArrayList<>();
@@ -90,14 +106,14 @@ final class Relocation {
             bytes += size;
         }
         if (!records.isEmpty()) {
-            into.add(new Piece(index, extent, records));
+            into.add(new Piece(index, extent.segment, records));
         }
         return bytes;
     }
 
     private Set<GroupIndex> write(List<Piece> pieces, long key) throws IOException {
-        pieces.removeIf(piece -> !piece.index.holds(
-                piece.from.segment, piece.first(), piece.first() + piece.records.size() - 1, piece.from.term));
+        pieces.removeIf(piece ->
+                !piece.index.holds(piece.from, piece.first(), piece.first() + piece.records.size() - 1, piece.term()));
         Set<GroupIndex> moved = new HashSet<>();
         if (pieces.isEmpty()) {
             return moved;
@@ -116,7 +132,7 @@ final class Relocation {
         for (int i = 0; i < places.size(); i++) {
             Piece piece = pieces.get(i);
             GroupContents contents = stream.appender().contents(piece.index.group());
-            piece.index.move(stream.segment(), contents, piece.first(), piece.from.term, key, places.get(i));
+            piece.index.move(stream.segment(), contents, piece.first(), piece.term(), key, places.get(i));
             counters.relocated(piece.records.size());
             moved.add(piece.index);
         }

@@ -31,6 +31,8 @@ final class Segment {
     private @Nullable CompletableFuture<Boolean> repair;
     private volatile boolean settled;
     private volatile boolean tellsOfDamage;
+    private volatile boolean hadCorruptEntries;
+    private volatile boolean corrupt;
     private volatile long entriesAtEnd;
     private volatile long entryBytesAtEnd;
     private volatile @Nullable Runnable whenUnheld;
@@ -121,7 +123,22 @@ final class Segment {
         entriesAtEnd = contents.entries();
         entryBytesAtEnd = contents.entryBytes();
         tellsOfDamage = contents.damage() != null;
+        hadCorruptEntries = contents.groups().values().stream().anyMatch(group -> group.damage != null);
         settled = true;
+    }
+
+    /** Whether a recovery found some group's entries corrupt in it. */
+    boolean hadCorruptEntries() {
+        return hadCorruptEntries;
+    }
+
+    /** Whether it is to be emptied because some of its bytes are corrupt. */
+    boolean isCorrupt() {
+        return corrupt;
+    }
+
+    void markCorrupt() {
+        corrupt = true;
     }
 
     /** Whether damage was found in it that could be any group's. */

@@ -60,6 +60,12 @@ final class SegmentFiles {
         return segments.values();
     }
 
+    /** Null if no segment starts there any more. */
+    @Nullable
+    Segment at(long start) {
+        return segments.get(start);
+    }
+
     int count() {
         return segments.size();
     }

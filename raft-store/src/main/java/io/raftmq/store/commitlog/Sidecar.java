@@ -97,7 +97,8 @@ final class Sidecar implements AutoCloseable {
         return sidecar;
     }
 
-    private static @Nullable Sidecar read(DiskFile file, SegmentHeader segment) throws IOException {
+    /** Null if the file is not intact. */
+    static @Nullable Sidecar read(DiskFile file, SegmentHeader segment) throws IOException {
         long size = file.size();
         if (size < HEADER) {
             return null;

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ final class VoteFile implements AutoCloseable {
     private final Map<GroupId, VoteRecord> last = new ConcurrentHashMap<>();
     /** Groups not named here may have lost a vote, too. */
     private volatile boolean anyoneDamaged;
+
+    /** Of the file's bytes up to {@link #end}, as they were written. */
+    private final CRC32C written = new CRC32C();
 
     private @Nullable DiskFile file;
     private long salt;
@@ -168,11 +173,44 @@ final class VoteFile implements AutoCloseable {
         if (to == null) {
             throw new IOException("the vote journal is closed");
         }
-        to.write(encode(records, salt, end), end);
+        ByteBuffer bytes = encode(records, salt, end);
+        written.update(bytes.duplicate());
+        to.write(bytes, end);
         to.force();
         end += 2 * size(records);
         batch++;
         records.forEach(record -> last.put(record.group(), record));
+    }
+
+    /** Whether the file under the journal's name, read through {@code view}, holds what was written. */
+    boolean isIntact(UnaryOperator<DiskFile> view) {
+        try (DiskFile named = disk.open(NAME)) {
+            DiskFile stored = view.apply(named);
+            ByteBuffer used = ByteBuffer.allocate((int) end);
+            ByteBuffer zeroes = ByteBuffer.allocate(LAST_ZEROES);
+            stored.read(used, 0);
+            stored.read(zeroes, capacity - LAST_ZEROES);
+            return Checksums.of(used.flip()) == (int) written.getValue()
+                    && zeroes.flip().equals(ByteBuffer.allocate(LAST_ZEROES));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * Replaces the file with one that holds the votes as memory has them.
+     *
+     * @throws LogFullException if that failed and the old file is still in use
+     */
+    void rewriteFromMemory() throws IOException {
+        try {
+            rewrite(0);
+        } catch (IOException e) {
+            if (file == null) {
+                throw e;
+            }
+            throw noRoom(e);
+        }
     }
 
     private static LogFullException noRoom(IOException cause) {
@@ -231,6 +269,9 @@ final class VoteFile implements AutoCloseable {
             throw e;
         }
         file = fresh;
+        written.reset();
+        written.update(head.duplicate());
+        written.update(body.duplicate());
         salt = freshSalt;
         end = freshEnd;
         capacity = freshCapacity;

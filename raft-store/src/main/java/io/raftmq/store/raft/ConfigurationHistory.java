@@ -55,9 +55,8 @@ final class ConfigurationHistory {
     private void read(GroupLog log, long from) {
         List<GroupConfiguration> found = new ArrayList<>();
         for (long index = from; index <= log.lastIndex(); index++) {
-            LogRecord record = log.read(index);
-            if (record.kind() == LogRecord.Kind.CONFIGURATION) {
-                found.add(ConfigurationCodec.decode(record.payload()));
+            if (log.kind(index) == LogRecord.Kind.CONFIGURATION) {
+                found.add(ConfigurationCodec.decode(log.read(index).payload()));
             }
         }
         if (!found.isEmpty()) {

@@ -43,6 +43,7 @@ public final class GroupHost implements AutoCloseable {
 
     private final HostResources resources;
     private final Housekeeping housekeeping;
+    private final Scrubber scrubber;
     private final DiskWatchdog diskWatchdog;
     private final StateChecks stateChecks;
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
@@ -51,6 +52,7 @@ public final class GroupHost implements AutoCloseable {
 
     private GroupHost(HostResources resources) {
         this.resources = resources;
+        this.scrubber = new Scrubber(resources);
         this.diskWatchdog = new DiskWatchdog(resources, groups.values());
         this.stateChecks = StateCheckService.open(resources, groups);
         this.housekeeping = new Housekeeping(
@@ -78,9 +80,12 @@ public final class GroupHost implements AutoCloseable {
             state.erasing().forEach(id -> erase(id, commitLog, state));
             RaftTransport transport = RaftTransport.open(options.transport(), loops);
             opened.add(transport);
+            EntryRepairs repairs = new EntryRepairs(options.self(), commitLog.repair(), transport);
+            opened.add(repairs);
             ExecutorService pool =
                     BlockingPool.named("raft-blocking-" + options.self().port());
-            return new GroupHost(new HostResources(options, commitLog, state, transport, pool, new HostCounters()));
+            return new GroupHost(
+                    new HostResources(options, commitLog, state, transport, repairs, pool, new HostCounters()));
         } catch (IOException | UncheckedIOException e) {
             closeAll(opened);
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -98,10 +103,16 @@ public final class GroupHost implements AutoCloseable {
             if (groups.containsKey(options.id())) {
                 throw new IllegalStateException(options.id() + ": runs already on this node");
             }
+            boolean hasCorruptEntries = RepairingReads.admit(resources, options.id());
             HostedGroup group = make(options, listener);
             groups.put(options.id(), group);
             if (group instanceof RunningGroup running) {
                 running.run();
+                if (hasCorruptEntries) {
+                    resources
+                            .pool()
+                            .execute(() -> resources.commitLog().repair().recheck(options.id()));
+                }
             }
             return group;
         });
@@ -171,6 +182,11 @@ public final class GroupHost implements AutoCloseable {
         return resources.commitLog().directReads();
     }
 
+    /** See {@link io.raftmq.store.raft.RaftStore#scrubber}. */
+    public Scrubber scrubber() {
+        return scrubber;
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#stats}. */
     public StoreStats stats() {
         LogUsage log = resources.commitLog().usage();
@@ -199,6 +215,8 @@ public final class GroupHost implements AutoCloseable {
         diskWatchdog.close();
         stateChecks.close();
         housekeeping.close();
+        resources.repairs().close();
+        scrubber.close();
         List<CompletableFuture<Void>> stops = new ArrayList<>();
         for (HostedGroup group : groups.values()) {
             stops.add(CompletableFuture.runAsync(group::stop, resources.pool()));

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.commitlog.GroupLog;
 import io.raftmq.store.commitlog.LogFullException;
@@ -27,12 +26,14 @@ final class GroupLogStorage implements LogStorage {
 
     private final GroupContext group;
     private final GroupLog log;
+    private final RepairingReads reads;
     private final ConfigurationHistory configurations;
     private final RecentEntries recent = new RecentEntries();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean waitsForRoom;
 
-    GroupLogStorage(GroupContext group, GroupLog log, ConfigurationHistory configurations) {
+    GroupLogStorage(GroupContext group, GroupLog log, RepairingReads reads, ConfigurationHistory configurations) {
+        this.reads = reads;
         this.group = group;
         this.log = log;
         this.configurations = configurations;
@@ -88,11 +89,9 @@ final class GroupLogStorage implements LogStorage {
 
     private @Nullable LogEntry read(long index) {
         try {
-            return entry(log.read(index));
+            LogRecord record = reads.read(index);
+            return record == null ? null : entry(record);
         } catch (EntryGoneException e) {
-            return null;
-        } catch (DamagedEntryException e) {
-            group.quarantine("entry " + index + " is damaged on this node's disk", e);
             return null;
         }
     }

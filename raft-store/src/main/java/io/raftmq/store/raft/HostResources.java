@@ -15,5 +15,6 @@ record HostResources(
         CommitLog commitLog,
         StateStore state,
         RaftTransport transport,
+        EntryRepairs repairs,
         ExecutorService pool,
         HostCounters counters) {}

@@ -125,6 +125,11 @@ public final class RaftStore implements AutoCloseable {
         return host.directReads();
     }
 
+    /** Verifies this node's files in the background, once it is told to, and knows what is corrupt. */
+    public Scrubber scrubber() {
+        return host.scrubber();
+    }
+
     public StoreStats stats() {
         return host.stats();
     }

@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
 import io.netty.util.concurrent.EventExecutor;
-import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
@@ -40,6 +39,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final GroupListener listener;
     private final RocksGroupState state;
     private final GroupLog log;
+    private final RepairingReads reads;
     private final GroupLogStorage storage;
     private final GroupSnapshots snapshots;
     private final ConfigurationHistory history;
@@ -97,7 +97,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 host.options().directory().resolve("incoming").resolve(options.id() + ".state"),
                 host.pool(),
                 whereabouts);
-        this.storage = new GroupLogStorage(this, log, history);
+        this.reads = new RepairingReads(host, this, log, this::latestMembership, this::transferToHolder);
+        this.storage = new GroupLogStorage(this, log, reads, history);
         GroupServices services = new GroupServices(
                 storage,
                 new JournalVotes(
@@ -136,6 +137,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     /** Starts the JRaft node; if it cannot start, this replica is quarantined. */
     void run() {
         JraftPools.register(options.id());
+        reads.start();
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
             new Rings(steps, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
@@ -203,14 +205,15 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (index < firstIndex()) {
             throw new EntryGoneException(id() + ": entry " + index + " was trimmed, the first is " + firstIndex());
         }
-        try {
-            return log.slice(index);
-        } catch (DamagedEntryException e) {
-            if (successors.canDoWithout()) { // they have it, and fill this replica again
-                quarantine("entry " + index + " is damaged on this node's disk", e);
-            }
-            throw e;
-        }
+        return reads.slice(index);
+    }
+
+    private Membership latestMembership() {
+        return history.latest().map(GroupConfiguration::toMembership).orElseGet(membership::current);
+    }
+
+    private boolean transferToHolder(PeerAddress to, long index) {
+        return inAction() && successors.transferToHolder(to, index);
     }
 
     @Override
@@ -384,6 +387,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     private void end() {
+        reads.stop();
         storage.shutdown();
         life.end();
     }

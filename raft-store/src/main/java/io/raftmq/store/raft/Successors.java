@@ -10,7 +10,6 @@ import io.raftmq.store.commitlog.GroupLog;
 import io.raftmq.store.transport.RaftNodeOptions;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -64,15 +63,6 @@ final class Successors {
                 .min();
     }
 
-    /** Whether all others can go on without this replica: they are a majority, answer, and lack little. */
-    boolean canDoWithout() {
-        Set<PeerAddress> voters = membership.current().voters();
-        long able = voters.stream()
-                .filter(peer -> !peer.equals(host.options().self()) && canTakeOver(peer))
-                .count();
-        return able > voters.size() / 2;
-    }
-
     /** See {@link RaftGroup#transferLeadership}. */
     CompletableFuture<Void> handOver(PeerAddress to) {
         if (!leadership.leads()) {
@@ -87,6 +77,17 @@ final class Successors {
         }
         Status status = nodeOptions.transfer(node, Peers.toJraft(to));
         return status.isOk() ? CompletableFuture.completedFuture(null) : refused(status.getErrorMsg());
+    }
+
+    /**
+     * Begins a transfer to a voter that has the entry at {@code index} and lacks little. Also for a leader that has not replayed its
+     * log yet, and so does not serve.
+     */
+    boolean transferToHolder(PeerAddress to, long index) {
+        long next = nodeOptions.nextIndex(Peers.toJraft(to)).orElse(0);
+        return node.isLeader()
+                && next > Math.max(index, log.lastIndex() - MAX_LAG)
+                && nodeOptions.transfer(node, Peers.toJraft(to)).isOk();
     }
 
     /** While leadership is handed over nobody leads: it is tried only with who can be expected to take it. */

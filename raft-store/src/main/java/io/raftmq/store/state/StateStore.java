@@ -30,10 +30,12 @@ public final class StateStore implements AutoCloseable {
 
     private final Database database;
     private final Room room;
+    private final StateScrub scrub;
     private final FlushTurns flushes = new FlushTurns(this::flushNow);
     private final Map<GroupId, RocksGroupState> open = new ConcurrentHashMap<>();
 
-    private StateStore(Database database, Room room) {
+    private StateStore(Database database, Room room, StateScrub scrub) {
+        this.scrub = scrub;
         this.database = database;
         this.room = room;
     }
@@ -54,7 +56,7 @@ public final class StateStore implements AutoCloseable {
         Database database = Database.open(options, faults, room, beforeFlush);
         try {
             checkFormat(database);
-            return new StateStore(database, room);
+            return new StateStore(database, room, new StateScrub(database, options.directory()));
         } catch (RuntimeException e) {
             database.close();
             throw e;
@@ -69,6 +71,11 @@ public final class StateStore implements AutoCloseable {
     /** The groups that have state or local records here. */
     public Set<GroupId> groups() {
         return groupsIn(StateKeys.GENERATION);
+    }
+
+    /** Verifies the state's files. */
+    public StateScrub scrub() {
+        return scrub;
     }
 
     /** Groups whose erasure has begun and not ended. */

@@ -56,8 +56,11 @@ final class PayloadBypass implements InvocationHandler {
     public @Nullable Object invoke(Object view, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("getEntry")) {
             HeldPayloads held = HELD.get();
-            var entry = held.bytes() < enoughBytes ? log.getEntry((long) arguments[0]) : null;
-            return entry == null ? null : held.takeFrom(entry);
+            return held.bytes() < enoughBytes ? ReplicatorReads.take(log, (long) arguments[0], held) : null;
+        }
+        if (method.getName().equals("wait")) {
+            return ReplicatorReads.waitForMore(
+                    log, (long) arguments[0], (LogManager.NewLogCallback) arguments[1], arguments[2]);
         }
         if (method.getName().equals("getTerm")) {
             HELD.get().clear(); // a request begins, and the one before may have failed half made

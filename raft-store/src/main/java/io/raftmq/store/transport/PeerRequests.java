@@ -53,7 +53,7 @@ public final class PeerRequests {
         this.transport = transport;
     }
 
-    /** @param service a name without spaces; a changed format takes a new name */
+    /** Offers a service under a name without spaces. A changed format takes a new name. */
     public void serve(String service, Handler handler) {
         if (service.indexOf(SEPARATOR) >= 0 || handlers.putIfAbsent(service, handler) != null) {
             throw new IllegalArgumentException("the service name has a space or is taken: " + service);

@@ -1,9 +1,7 @@
 package io.raftmq.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.CommitLog;
@@ -87,13 +85,6 @@ class QuarantineTest {
     }
 
     @Test
-    void aDamagedSyncedEntry() throws IOException {
-        victim.close();
-        flipAByteOf("entry 57", victim);
-        quarantinedAtTheStart("damaged");
-    }
-
-    @Test
     void aLeaderThatCannotTakeAnEntryInStepsAside() {
         StoreNode leader = cluster.leader(GROUP);
         leader.applier(GROUP).failure = new IllegalStateException("a bug in replay");
@@ -101,22 +92,6 @@ class QuarantineTest {
         Await.until("the quarantine", () -> !leader.applier(GROUP).quarantines.isEmpty());
         assertThat(leader.applier(GROUP).quarantines).singleElement().asString().contains("a bug in replay");
         assertThat(leader.group(GROUP).isLeader()).isFalse();
-        goesOnWithout(leader);
-    }
-
-    /** The others have the entry, and whoever leads next can be asked for it. */
-    @Test
-    void aLeaderWhoseDiskHasDamagedAnEntryStepsAside() throws IOException {
-        StoreNode leader = cluster.leader(GROUP);
-        flipAByteOf("entry 57", leader);
-        RaftGroup group = leader.group(GROUP);
-        assertThatThrownBy(() -> {
-                    for (long index = group.firstIndex(); index <= last; index++) {
-                        group.slice(index).close();
-                    }
-                })
-                .isInstanceOf(DamagedEntryException.class);
-        Await.until("the quarantine", () -> !leader.applier(GROUP).quarantines.isEmpty());
         goesOnWithout(leader);
     }
 
@@ -135,8 +110,10 @@ class QuarantineTest {
 
         cluster.askLeader(GROUP, RaftGroup::catchUp);
 
-        cluster.nodes.forEach(
-                node -> assertThat(node.store().stats().quarantined()).isZero());
+        for (StoreNode node : cluster.nodes) {
+            assertThat(node.store().stats().quarantined()).isZero();
+            assertThat(node.store().scrubber().unrepairedEntries()).isEmpty();
+        }
     }
 
     private void quarantinedAtTheStart(String why) {
