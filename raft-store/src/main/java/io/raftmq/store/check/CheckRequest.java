@@ -3,6 +3,7 @@ package io.raftmq.store.check;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.state.StateHash;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,9 @@ record CheckRequest(
 
     private static final int BYTES = 51;
 
-    /** Sent by ordinal: only append. */
+    /** A step is sent as its position in this list. */
+    private static final List<Step> STEPS = List.of(Step.BEGIN, Step.HASH, Step.ABORT, Step.MATCH, Step.MISMATCH);
+
     enum Step {
         /** Take a snapshot now, and another at each empty entry until {@link #HASH} matches one. */
         BEGIN,
@@ -46,7 +49,7 @@ record CheckRequest(
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES)
                 .put(VERSION)
-                .put((byte) step.ordinal())
+                .put((byte) STEPS.indexOf(step))
                 .putLong(group.topicUid())
                 .putInt(group.partition())
                 .putInt(incarnation)
@@ -60,12 +63,12 @@ record CheckRequest(
 
     /** @throws IllegalArgumentException if the bytes are not a request of this version */
     static CheckRequest decode(byte[] bytes) {
-        if (bytes.length != BYTES || bytes[0] != VERSION || bytes[1] < 0 || bytes[1] >= Step.values().length) {
+        if (bytes.length != BYTES || bytes[0] != VERSION || bytes[1] < 0 || bytes[1] >= STEPS.size()) {
             throw new IllegalArgumentException("not a state check request of version " + VERSION);
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).position(2);
         return new CheckRequest(
-                Step.values()[bytes[1]],
+                STEPS.get(bytes[1]),
                 new GroupId(in.getLong(), in.getInt()),
                 in.getInt(),
                 in.getLong(),
