@@ -37,7 +37,9 @@ import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.GroupState;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.StateBatch;
 import io.raftmq.store.commitlog.CommitLogOptions;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
@@ -77,6 +79,7 @@ class ErasureTest {
     private PeerAddress self;
     private RaftStore store;
     private MetadataService meta;
+    private PartitionHost host;
     /** The newest metadata that the host has heard of. */
     private volatile MetadataImage image;
 
@@ -114,7 +117,7 @@ class ErasureTest {
                 group -> GroupSettings.DEFAULT);
         MetaGateway gateway = new MetaGateway(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
-        PartitionHost host = closing.add(new PartitionHost(
+        host = closing.add(new PartitionHost(
                 store,
                 self,
                 NODE,
@@ -171,6 +174,25 @@ class ErasureTest {
         leadsAgainWithItsLog(term);
     }
 
+    @Test
+    void aReplicaIsKeptIfTheLeaderThatRemovedItLacksItsEntries() throws Exception {
+        long term = leadsInTerm();
+        GroupState state = store.group(GROUP).orElseThrow().state();
+        try (StateBatch batch = state.newBatch()) {
+            batch.commit(Math.max(1, state.appliedIndex()), term);
+        }
+        Partition here = image.partition(GROUP).orElseThrow();
+        image = with(here.reported(List.of(new Replica(2, ELSEWHERE)), List.of(), 2, term + 1, 1, 1));
+        Nodes.await("stopped", () -> store.group(GROUP).isEmpty());
+        Nodes.await(
+                "decided",
+                () -> host.keptForSafety().contains(GROUP)
+                        || !store.localGroups().contains(GROUP));
+
+        image = placedAt(self);
+        leadsAgainWithItsLog(term);
+    }
+
     private void leadsAgainWithItsLog(long termBefore) throws Exception {
         Nodes.await("leads again", () -> leadsInTerm() > 0);
         assertThat(leadsInTerm())
@@ -184,6 +206,10 @@ class ErasureTest {
     }
 
     private MetadataImage placedAt(PeerAddress peer) {
+        return with(Partition.placed(GROUP, List.of(new Replica(NODE, peer))));
+    }
+
+    private MetadataImage with(Partition partition) {
         MetadataImage empty = MetadataImage.EMPTY;
         Directory directory = new Directory(new UUID(0, NODE), self);
         Node node = new Node(NODE, List.of(directory), Endpoint.UNKNOWN, "", "", EPOCH, true, false, 1);
@@ -193,7 +219,7 @@ class ErasureTest {
                 empty.incarnations(),
                 empty.topics().with(TOPIC.uid(), TOPIC),
                 empty.topicUids(),
-                empty.partitions().with(GROUP, Partition.placed(GROUP, List.of(new Replica(NODE, peer)))),
+                empty.partitions().with(GROUP, partition),
                 empty.groups(),
                 empty.assignments(),
                 empty.groupSettings(),

@@ -101,6 +101,16 @@ public interface RaftGroup {
     /** Leader only. How many entries {@code peer} still lacks, or empty when it is not being replicated to. */
     Optional<Long> lag(PeerAddress peer);
 
+    /** Leader only. Whether {@code peer} is close enough to vote or to lead: it lags by at most 1,000 entries and about 16 MiB. */
+    default boolean isCaughtUp(PeerAddress peer) {
+        return lag(peer).filter(entries -> entries <= 1_000).isPresent();
+    }
+
+    /** The log index of the configuration that {@link #membership} shows; 0 if unknown. It never decreases within a group. */
+    default long membershipIndex() {
+        return 0;
+    }
+
     /** False if the node of {@code peer} reports that its disk is stalled or has hung recently: it is a poor choice of leader. */
     default boolean hasSteadyDisk(PeerAddress peer) {
         return true;

@@ -36,12 +36,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MembershipMover {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipMover.class);
-    /** Entries a newcomer may lack and still count as caught up. */
-    private static final long CAUGHT_UP = 1_000;
 
     private final int nodeId;
     private final BiConsumer<GroupId, PartitionReport> reports;
     private final Set<GroupId> underWay = ConcurrentHashMap.newKeySet();
+
+    /** Groups whose reports the metadata refuses; logged once. */
+    private final Set<GroupId> refused = ConcurrentHashMap.newKeySet();
 
     /** @param reports told what the metadata should know of a group that this node leads */
     MembershipMover(int nodeId, BiConsumer<GroupId, PartitionReport> reports) {
@@ -61,16 +62,27 @@ final class MembershipMover {
         if (underWay.contains(group.id()) || !group.membershipSettled()) {
             return;
         }
+        long index = group.membershipIndex();
         Membership membership = group.membership();
         if (known.shows(term, version)) {
             step(group, membership, known);
+        } else if (!known.knowsBetter(term, version) && known.goesBack(term, index)) {
+            if (refused.add(group.id())) {
+                LOG.error(
+                        "node {}: group {}: this leader lacks committed entries: its membership has index {}, and index {} was"
+                                + " committed before. The partition is not moved and no replica is erased on its report",
+                        nodeId,
+                        group.id(),
+                        index,
+                        known.configurationIndex());
+            }
         } else if (!membership.voters().isEmpty()) {
-            reports.accept(group.id(), report(group.id(), membership, term, version));
+            reports.accept(group.id(), report(group.id(), membership, index, term, version));
         }
     }
 
     private void step(RaftGroup group, Membership membership, Partition wanted) {
-        MembershipStep step = MembershipPlan.nextStep(membership, wanted.goalVoters(), group::lag, CAUGHT_UP);
+        MembershipStep step = MembershipPlan.nextStep(membership, wanted.goalVoters(), group::isCaughtUp);
         if (step instanceof MembershipStep.Done || step instanceof MembershipStep.Wait) {
             return;
         }
@@ -100,12 +112,13 @@ final class MembershipMover {
         return group.changeVoters(((MembershipStep.ChangeVoters) step).voters());
     }
 
-    private static PartitionReport report(GroupId id, Membership membership, long term, long version) {
+    private static PartitionReport report(GroupId id, Membership membership, long index, long term, long version) {
         return PartitionReport.newBuilder()
                 .setTopicUid(id.topicUid())
                 .setPartition(id.partition())
                 .setTerm(term)
                 .setVersion(version)
+                .setConfigurationIndex(index)
                 .addAllVoters(texts(membership.voters()))
                 .addAllLearners(texts(membership.learners()))
                 .build();

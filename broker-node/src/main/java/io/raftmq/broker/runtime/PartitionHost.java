@@ -77,6 +77,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final Map<GroupId, Boolean> syncOf = new HashMap<>();
     private final Set<GroupId> notStarted = new HashSet<>();
     private final Departures departures;
+    private final ErasureCheck erasures;
 
     /**
      * @param quarantine what is found damaged goes there
@@ -107,6 +108,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.image = image;
         this.epoch = epoch;
         this.lookedNanos = services.monotonicNanos().getAsLong() - LOOK_APART.toNanos();
+        this.erasures = new ErasureCheck(store);
         this.departures = new Departures(services.limits().keepDeparted());
     }
 
@@ -146,6 +148,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     /** Replicas that stopped for good on this run, and why. */
     public Map<GroupId, String> quarantined() {
         return quarantine.reasons();
+    }
+
+    /** Replicas that were moved away, but are not erased because they hold committed entries that their leader lacks. */
+    public Set<GroupId> keptForSafety() {
+        return erasures.kept();
     }
 
     /** Whether every replica placed here runs or is quarantined, as of the newest image. */
@@ -288,7 +295,12 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         try {
             RaftGroup group = store.start(
                     new GroupOptions(
-                            id, partition.initialVotersFor(self), preferredLeader(partition), sync, runtime.loop()),
+                            id,
+                            partition.initialVotersFor(self),
+                            preferredLeader(partition),
+                            sync,
+                            runtime.loop(),
+                            partition.voters()),
                     runtime);
             runtime.attach(group);
             partitions.put(
@@ -305,6 +317,9 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             departures.forget(id);
             return false;
         }
+        if (erasures.keeps(image.get(), id)) {
+            return false;
+        }
         return image.get().wasDeleted(id.topicUid()) || quarantine.isWorthless(id) || departures.isOver(id, nanos());
     }
 
@@ -317,12 +332,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
      * replica, which still ran, may have voted and acknowledged since. So it is stopped first, and goes only if metadata as
      * new as all it did has no place for it either. Else the next round starts it again, with all it has, or asks anew.
      *
-     * <p>One that is quarantined may have lost votes and entries that it once answered for, and would be dangerous if it came
-     * back and voted as an empty one. It cannot: it is in no list of the metadata only after its removal from the voters was
-     * committed ({@link MembershipMover}), by a majority of those that remained. From then on, whoever lacks that removal
-     * lacks the votes to be elected even with this replica's, for those that remained are counted in every electorate, old
-     * and new; and whoever has it does not ask this replica until it is added again, which is in a later entry, so in later
-     * terms than any vote that was forgotten.
+     * <p>A replica is in no list of the metadata only after its removal from the voters was committed ({@link MembershipMover}). If
+     * the partition returns, the store keeps the new, empty replica from acting as the voter that old configurations name.
      */
     private void erase(Set<GroupId> leaving) {
         leaving.forEach(this::stop);
@@ -331,7 +342,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             return;
         }
         for (GroupId id : leaving) {
-            if (hasNoPlace(id)) {
+            if (hasNoPlace(id) && (quarantine.isWorthless(id) || erasures.mayErase(image.get(), id))) {
                 LOG.info("group {}: its replica here is gone from the metadata, and is erased", id);
                 store.erase(id);
                 notStarted.remove(id);

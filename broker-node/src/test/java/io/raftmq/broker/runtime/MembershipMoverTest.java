@@ -114,6 +114,6 @@ class MembershipMoverTest {
         List<Replica> learners = group.membership.learners().stream()
                 .map(peer -> new Replica(2, peer))
                 .toList();
-        return before.reported(List.of(A), learners, 1, TERM, version);
+        return before.reported(List.of(A), learners, 1, TERM, version, 0);
     }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param leader the node that last reported to lead; {@link Replica#UNKNOWN_NODE} if none did yet
  * @param term the term of that report
  * @param reportVersion that report's place among those of its term; an older report changes nothing
+ * @param configurationIndex the Raft index of the reported membership; 0 if unknown
  * @param rebuilding the node whose damaged replica was left out and is to come back empty;
  *     {@link Replica#UNKNOWN_NODE} if none
  */
@@ -31,6 +32,7 @@ public record Partition(
         int leader,
         long term,
         long reportVersion,
+        long configurationIndex,
         int rebuilding) {
     public Partition {
         replicas = List.copyOf(replicas);
@@ -40,7 +42,8 @@ public record Partition(
 
     /** A partition just placed and not yet started anywhere. */
     public static Partition placed(GroupId id, List<Replica> replicas) {
-        return new Partition(id, replicas, List.of(), List.of(), 0, Replica.UNKNOWN_NODE, 0, 0, Replica.UNKNOWN_NODE);
+        return new Partition(
+                id, replicas, List.of(), List.of(), 0, Replica.UNKNOWN_NODE, 0, 0, 0, Replica.UNKNOWN_NODE);
     }
 
     /** Where the replicas should be: the targets of a move in progress, else where they are. */
@@ -59,6 +62,11 @@ public record Partition(
      */
     public Set<PeerAddress> goalVoters() {
         return peers(goal());
+    }
+
+    /** The voters as last reported. */
+    public Set<PeerAddress> voters() {
+        return peers(replicas);
     }
 
     /** Whether a replica belongs at {@code peer}: as voter, as learner or as the target of a move. */
@@ -112,12 +120,13 @@ public record Partition(
                 leader,
                 term,
                 reportVersion,
+                configurationIndex,
                 rebuild);
     }
 
     /** This partition as its leader reported it. Voters equal to the targets end the move. */
     public Partition reported(
-            List<Replica> voters, List<Replica> newLearners, int newLeader, long newTerm, long version) {
+            List<Replica> voters, List<Replica> newLearners, int newLeader, long newTerm, long version, long index) {
         boolean changed = !peers(voters).equals(peers(replicas));
         boolean arrived = peers(voters).equals(peers(targets));
         return new Partition(
@@ -129,6 +138,7 @@ public record Partition(
                 newLeader,
                 newTerm,
                 version,
+                index,
                 rebuilding);
     }
 
@@ -145,6 +155,14 @@ public record Partition(
     /** Whether a report of that term and version tells nothing new. */
     public boolean knowsBetter(long reportTerm, long version) {
         return reportTerm < term || (reportTerm == term && version <= reportVersion);
+    }
+
+    /**
+     * Whether a report that is not outdated comes from a leader that lacks committed entries. Every leader first appends the
+     * configuration again, so its index rises with each term.
+     */
+    public boolean goesBack(long reportTerm, long index) {
+        return index > 0 && (index < configurationIndex || (index == configurationIndex && reportTerm > term));
     }
 
     private Stream<Replica> everyone() {

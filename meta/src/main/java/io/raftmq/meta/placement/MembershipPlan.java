@@ -3,9 +3,8 @@ package io.raftmq.meta.placement;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * How a Raft group gets from the membership it has to the one it should have: newcomers copy the log as learners first,
@@ -21,15 +20,10 @@ public final class MembershipPlan {
      * @param now the committed membership
      * @param voters the voters wanted; not empty
      * @param learners the learners wanted besides; none of them a wanted voter
-     * @param lag how many entries a peer still lacks; empty when it is not being replicated to
-     * @param caughtUp the lag up to which a learner counts as caught up
+     * @param caughtUp whether a learner is close enough to the leader to vote
      */
     public static MembershipStep nextStep(
-            Membership now,
-            Set<PeerAddress> voters,
-            Set<PeerAddress> learners,
-            Function<PeerAddress, Optional<Long>> lag,
-            long caughtUp) {
+            Membership now, Set<PeerAddress> voters, Set<PeerAddress> learners, Predicate<PeerAddress> caughtUp) {
         if (voters.isEmpty()) {
             throw new IllegalArgumentException("a group needs a voter");
         }
@@ -41,16 +35,13 @@ public final class MembershipPlan {
         if (!notYetLearning.isEmpty()) {
             return new MembershipStep.AddLearners(notYetLearning);
         }
-        boolean ready = newcomers.stream()
-                .allMatch(peer ->
-                        lag.apply(peer).map(behind -> behind <= caughtUp).orElse(false));
+        boolean ready = newcomers.stream().allMatch(caughtUp);
         return ready ? new MembershipStep.ChangeVoters(newcomers, Set.copyOf(voters)) : new MembershipStep.Wait();
     }
 
     /** The next step of a partition's group, which wants no learners in the end. */
-    public static MembershipStep nextStep(
-            Membership now, Set<PeerAddress> voters, Function<PeerAddress, Optional<Long>> lag, long caughtUp) {
-        return nextStep(now, voters, Set.of(), lag, caughtUp);
+    public static MembershipStep nextStep(Membership now, Set<PeerAddress> voters, Predicate<PeerAddress> caughtUp) {
+        return nextStep(now, voters, Set.of(), caughtUp);
     }
 
     private static MembershipStep settleLearners(Membership now, Set<PeerAddress> learners) {

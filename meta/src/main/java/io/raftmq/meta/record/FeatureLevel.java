@@ -7,6 +7,7 @@ package io.raftmq.meta.record;
  * <ul>
  *   <li>1: the first
  *   <li>2: users
+ *   <li>3: checks of replica integrity
  * </ul>
  */
 public final class FeatureLevel {
@@ -14,8 +15,11 @@ public final class FeatureLevel {
     public static final int FIRST = 1;
     /** From here on there are users. */
     public static final int USERS = 2;
+    /** From here on the log carries what replicas and their reports are checked by. */
+    public static final int INTEGRITY = 3;
+
     /** The highest level this binary can replay. */
-    public static final int SUPPORTED = 2;
+    public static final int SUPPORTED = 3;
 
     private FeatureLevel() {}
 }

@@ -69,6 +69,7 @@ public final class TopicValues {
                 .setLeader(partition.leader())
                 .setTerm(partition.term())
                 .setReportVersion(partition.reportVersion())
+                .setConfigurationIndex(partition.configurationIndex())
                 .setRebuilding(rebuilding(partition.rebuilding()))
                 .build();
     }
@@ -83,6 +84,7 @@ public final class TopicValues {
                 value.getLeader(),
                 value.getTerm(),
                 value.getReportVersion(),
+                value.getConfigurationIndex(),
                 rebuildingFrom(value.getRebuilding()));
     }
 

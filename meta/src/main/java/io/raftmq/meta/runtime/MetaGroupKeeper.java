@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 final class MetaGroupKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(MetaGroupKeeper.class);
-    private static final long CAUGHT_UP_ENTRIES = 1_000;
     private static final long PAUSE_AFTER_FAILURE_MS = 2_000;
 
     private final RaftGroup group;
@@ -80,8 +79,7 @@ final class MetaGroupKeeper {
             return null;
         }
         Membership wanted = MetaVoters.wanted(image, committed);
-        MembershipStep step =
-                MembershipPlan.nextStep(committed, wanted.voters(), wanted.learners(), group::lag, CAUGHT_UP_ENTRIES);
+        MembershipStep step = MembershipPlan.nextStep(committed, wanted.voters(), wanted.learners(), group::isCaughtUp);
         CompletableFuture<Void> done = carryOut(step);
         if (done == null) {
             return null;

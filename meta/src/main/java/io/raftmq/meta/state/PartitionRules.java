@@ -21,6 +21,7 @@ import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionTargeted;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.NodeValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.store.GroupId;
@@ -145,7 +146,7 @@ final class PartitionRules {
                         .setRebuilding(TopicValues.rebuilding(rebuilding)));
     }
 
-    /** The record of a report, unless it tells nothing new; a partition deleted meanwhile is no error. */
+    /** The record of a report, unless it tells nothing new or its configuration goes back; a partition deleted meanwhile is no error. */
     private static Optional<MetaRecord> news(PartitionReport report, Node reporter, MetadataImage image) {
         Bounds.check(
                 report.getTopicUid() > 0 && report.getPartition() >= 0 && report.getTerm() > 0,
@@ -154,8 +155,10 @@ final class PartitionRules {
         List<PeerAddress> voters = peers(report.getVotersList());
         List<PeerAddress> learners = peers(report.getLearnersList());
         Bounds.check(!voters.isEmpty(), "a report names no voters");
+        long index = image.featureLevel() >= FeatureLevel.INTEGRITY ? report.getConfigurationIndex() : 0;
         return image.partition(id)
                 .filter(partition -> !partition.knowsBetter(report.getTerm(), report.getVersion()))
+                .filter(partition -> !partition.goesBack(report.getTerm(), report.getConfigurationIndex()))
                 .map(partition -> MetaRecord.newBuilder()
                         .setPartitionReported(PartitionReported.newBuilder()
                                 .setUid(id.topicUid())
@@ -163,6 +166,7 @@ final class PartitionRules {
                                 .setLeader(reporter.id())
                                 .setTerm(report.getTerm())
                                 .setVersion(report.getVersion())
+                                .setConfigurationIndex(index)
                                 .addAllVoters(NodeValues.ofAll(replicas(voters, partition, image)))
                                 .addAllLearners(NodeValues.ofAll(replicas(learners, partition, image))))
                         .build());

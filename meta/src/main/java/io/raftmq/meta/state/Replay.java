@@ -189,7 +189,8 @@ final class Replay {
                 NodeValues.fromAll(report.getLearnersList()),
                 report.getLeader(),
                 report.getTerm(),
-                report.getVersion()));
+                report.getVersion(),
+                report.getConfigurationIndex()));
     }
 
     private void deleteGroup(String name) {

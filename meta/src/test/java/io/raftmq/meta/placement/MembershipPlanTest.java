@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -63,16 +62,16 @@ class MembershipPlanTest {
     void aCancelledMoveLetsItsLearnersGo() {
         Set<PeerAddress> voters = Set.of(peer(1, 0), peer(2, 0), peer(3, 0));
         Membership now = new Membership(voters, Set.of(peer(4, 0)));
-        assertThat(MembershipPlan.nextStep(now, voters, peer -> Optional.of(0L), CAUGHT_UP))
+        assertThat(MembershipPlan.nextStep(now, voters, peer -> true))
                 .isEqualTo(new MembershipStep.RemoveLearners(Set.of(peer(4, 0))));
     }
 
     @Test
     void aLearnerThatIsNotReplicatedToIsWaitedFor() {
         Membership now = new Membership(Set.of(peer(1, 0)), Set.of(peer(2, 0)));
-        assertThat(MembershipPlan.nextStep(now, Set.of(peer(1, 0), peer(2, 0)), peer -> Optional.empty(), CAUGHT_UP))
+        assertThat(MembershipPlan.nextStep(now, Set.of(peer(1, 0), peer(2, 0)), peer -> false))
                 .isInstanceOf(MembershipStep.Wait.class);
-        assertThatThrownBy(() -> MembershipPlan.nextStep(now, Set.of(), peer -> Optional.empty(), CAUGHT_UP))
+        assertThatThrownBy(() -> MembershipPlan.nextStep(now, Set.of(), peer -> false))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -99,8 +98,7 @@ class MembershipPlanTest {
                     new Membership(voters, learners),
                     wantedVoters,
                     wantedLearners,
-                    peer -> Optional.ofNullable(lag.get(peer)),
-                    CAUGHT_UP);
+                    peer -> lag.getOrDefault(peer, Long.MAX_VALUE) <= CAUGHT_UP);
         }
 
         /** Takes the next step, stopped after {@code interruption} of its parts if that is 1 or 2. */

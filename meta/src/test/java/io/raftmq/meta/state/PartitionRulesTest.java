@@ -11,6 +11,7 @@ import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.DrainNodeResponse;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.PartitionReport;
+import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
 import io.raftmq.meta.model.Partition;
@@ -65,6 +66,57 @@ class PartitionRulesTest {
         assertThat(newest.shows(5, 2)).isTrue();
         world.report(2, T0, 6, 1, peers(1, 2, 4), peers());
         assertThat(world.partition("t", 0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aReportWhoseConfigurationGoesBackChangesNothing() {
+        World world = onThreeNodesOfLevel(3);
+        reportAt(world, 1, 1, 241, 1, 2);
+        Partition newest = world.partition("t", 0);
+        assertThat(newest.configurationIndex()).isEqualTo(241);
+
+        reportAt(world, 3, 2, 239, 1, 2, 3);
+        reportAt(world, 3, 2, 241, 1, 2, 3);
+        assertThat(world.partition("t", 0)).isEqualTo(newest);
+
+        reportAt(world, 2, 2, 242, 1, 2);
+        assertThat(world.partition("t", 0).leader()).isEqualTo(2);
+        assertThat(ImageStore.load(world.state, 3).partition(T0)).contains(world.partition("t", 0));
+    }
+
+    @Test
+    void theConfigurationIndexIsNotStoredWhileOlderNodesReplayTheLog() {
+        World world = onThreeNodesOfLevel(2);
+        reportAt(world, 1, 1, 241, 1, 2, 3);
+        assertThat(world.partition("t", 0).term()).isEqualTo(1);
+        assertThat(world.partition("t", 0).configurationIndex()).isZero();
+    }
+
+    private static World onThreeNodesOfLevel(int level) {
+        World world = new World(level);
+        world.form(3);
+        for (int id = 1; id <= 3; id++) {
+            RegisterNodeRequest.Builder request = World.registration(id, directory(id, 0), "").toBuilder();
+            request.getNodeBuilder().setMaxFeatureLevel(level);
+            world.ask(ApiKey.REGISTER_NODE, request.build());
+        }
+        world.create("t", 1, 3);
+        return world;
+    }
+
+    private static void reportAt(World world, int node, long term, long index, int... voters) {
+        world.ask(
+                ApiKey.REPORT_PARTITIONS,
+                ReportPartitionsRequest.newBuilder()
+                        .setNodeId(node)
+                        .setEpoch(world.image.node(node).orElseThrow().epoch())
+                        .addReports(report().setTerm(term)
+                                .setConfigurationIndex(index)
+                                .clearVoters()
+                                .addAllVoters(peers(voters).stream()
+                                        .map(PeerAddress::toString)
+                                        .toList()))
+                        .build());
     }
 
     @Test

@@ -25,6 +25,11 @@ final class CommittedMembership {
         return current;
     }
 
+    /** The index of the current configuration; 0 if none is known to be committed. */
+    synchronized long index() {
+        return Math.max(0, known);
+    }
+
     /** Whether no configuration in the log is newer than the one that is current. */
     synchronized boolean settled() {
         return !history.goesBeyond(known);

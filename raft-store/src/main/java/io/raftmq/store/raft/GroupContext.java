@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import com.alipay.sofa.jraft.entity.LogEntry;
 import io.raftmq.store.GroupId;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,8 @@ interface GroupContext {
     /** Whether the calling thread may wait for the disk: not on the group's loop. */
     boolean mayWait();
 
-    /** More of the log is on disk (or written) than before. */
-    void logAdvanced();
+    /** More of the log is on disk (or written) than before, up to {@code last}. */
+    void logAdvanced(LogEntry last);
 
     /** The log has another latest configuration, committed or not. */
     void configurationChanged();

@@ -8,6 +8,7 @@ import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupOptions;
+import io.raftmq.store.GroupState;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
@@ -84,8 +85,15 @@ public final class GroupHost implements AutoCloseable {
             opened.add(repairs);
             ExecutorService pool =
                     BlockingPool.named("raft-blocking-" + options.self().port());
-            return new GroupHost(
-                    new HostResources(options, commitLog, state, transport, repairs, pool, new HostCounters()));
+            return new GroupHost(new HostResources(
+                    options,
+                    commitLog,
+                    state,
+                    transport,
+                    repairs,
+                    pool,
+                    new LogCacheBudget(options.groups().logCacheBytes()),
+                    new HostCounters()));
         } catch (IOException | UncheckedIOException e) {
             closeAll(opened);
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -139,6 +147,12 @@ public final class GroupHost implements AutoCloseable {
             erase(id, resources.commitLog(), resources.state());
             return id;
         });
+    }
+
+    /** See {@link io.raftmq.store.raft.RaftStore#hasAppliedEarlierTermAt}. */
+    public boolean hasAppliedEarlierTermAt(GroupId id, long index, long term) {
+        GroupState state = resources.state().group(id);
+        return state.appliedIndex() >= index && state.appliedTerm() < term;
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#localGroups}. */
@@ -231,7 +245,8 @@ public final class GroupHost implements AutoCloseable {
     private HostedGroup make(GroupOptions options, GroupListener listener) {
         GroupId id = options.id();
         Runnable onStop = () -> groups.remove(id);
-        Optional<String> damage = StartCheck.damage(id, resources.commitLog());
+        Optional<String> damage =
+                StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
         if (damage.isEmpty()) {
             SnapshotMark mark = SnapshotMark.read(resources.state(), id);
             damage = StartCheck.contradiction(

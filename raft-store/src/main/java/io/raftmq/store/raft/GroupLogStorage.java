@@ -29,6 +29,7 @@ final class GroupLogStorage implements LogStorage {
     private final RepairingReads reads;
     private final ConfigurationHistory configurations;
     private final RecentEntries recent = new RecentEntries();
+    private final LogTail tail;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean waitsForRoom;
 
@@ -37,6 +38,11 @@ final class GroupLogStorage implements LogStorage {
         this.group = group;
         this.log = log;
         this.configurations = configurations;
+        this.tail = new LogTail(log.lastIndex() + 1);
+    }
+
+    LogTail tail() {
+        return tail;
     }
 
     @Override
@@ -121,12 +127,17 @@ final class GroupLogStorage implements LogStorage {
 
     @Override
     public int appendEntries(List<LogEntry> entries) {
+        if (entries.isEmpty()) {
+            return 0;
+        }
         try {
-            noteConfigurations(entries);
+            // Also with flush=async: replicas are erased on the strength of a committed configuration.
+            boolean sync = noteConfigurations(entries) || group.syncBeforeAck();
             // Before they are in the log, which is asked first: whoever is told that they are finds them here.
             entries.forEach(recent::appending);
-            append(entries);
-            group.logAdvanced();
+            tail.appended(entries);
+            append(entries, sync);
+            group.logAdvanced(entries.get(entries.size() - 1));
             return entries.size();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -150,6 +161,7 @@ final class GroupLogStorage implements LogStorage {
         return done("truncate the suffix", () -> {
             recent.forget();
             log.truncateSuffix(lastKept);
+            tail.continuesAt(lastKept + 1);
             configurations.truncateSuffix(lastKept);
             group.configurationChanged();
         });
@@ -160,6 +172,7 @@ final class GroupLogStorage implements LogStorage {
         return done("reset the log", () -> {
             recent.forget();
             log.reset(nextIndex);
+            tail.continuesAt(nextIndex);
         });
     }
 
@@ -173,7 +186,8 @@ final class GroupLogStorage implements LogStorage {
         }
     }
 
-    private void noteConfigurations(List<LogEntry> entries) {
+    /** Returns whether there is one among the entries. */
+    private boolean noteConfigurations(List<LogEntry> entries) {
         List<GroupConfiguration> found = new ArrayList<>();
         for (LogEntry entry : entries) {
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
@@ -184,6 +198,7 @@ final class GroupLogStorage implements LogStorage {
             configurations.appending(found);
             group.configurationChanged();
         }
+        return !found.isEmpty();
     }
 
     /**
@@ -191,11 +206,11 @@ final class GroupLogStorage implements LogStorage {
      * use the reserve, since a trim that frees space may be among them or behind them; the layer above stops proposing
      * long before.
      */
-    private void append(List<LogEntry> entries) throws InterruptedException {
+    private void append(List<LogEntry> entries, boolean sync) throws InterruptedException {
         while (true) {
             try {
                 // A long list is appended in pieces: those before the disk filled up are in.
-                log.appendEssential(recordsAfter(log.lastIndex(), entries), group.syncBeforeAck());
+                log.appendEssential(recordsAfter(log.lastIndex(), entries), sync);
                 waitsForRoom = false;
                 return;
             } catch (LogFullException e) {

@@ -10,7 +10,8 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /** Hands JRaft the storages that were made for one group; the URIs it asks with mean nothing. */
-record GroupServices(LogStorage log, RaftMetaStorage votes, SnapshotStorage snapshots) implements JRaftServiceFactory {
+record GroupServices(LogStorage log, RaftMetaStorage votes, SnapshotStorage snapshots, ReplicaLogManager logManager)
+        implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         return log;
@@ -28,6 +29,8 @@ record GroupServices(LogStorage log, RaftMetaStorage votes, SnapshotStorage snap
 
     @Override
     public LogEntryCodecFactory createLogEntryCodecFactory() {
+        // The one call that JRaft makes between creating its log manager and initializing it.
+        logManager.install();
         // Asked for, and never used: the CommitLog has its own records.
         return LogEntryV2CodecFactory.getInstance();
     }

@@ -59,6 +59,7 @@ final class GroupStateMachine extends StateMachineAdapter {
         while (entries.hasNext()) {
             Entries call = new Entries(CommittedEntries.next(entries));
             delivery.add(call.lastIndex(), call);
+            whereabouts.applied(call.lastIndex());
             if (call.lastIndex() >= lastAtStart) {
                 whereabouts.replayed();
             }

@@ -17,4 +17,5 @@ record HostResources(
         RaftTransport transport,
         EntryRepairs repairs,
         ExecutorService pool,
+        LogCacheBudget logCache,
         HostCounters counters) {}

@@ -8,5 +8,11 @@ final class LocalKinds {
     /** The {@link SnapshotMark}, under index 0. */
     static final byte SNAPSHOT = 2;
 
+    /** The {@link JoinPoint}, under index 0. */
+    static final byte JOIN_POINT = 3;
+
+    /** The {@link QuarantineMark}, under index 0. */
+    static final byte QUARANTINE = 4;
+
     private LocalKinds() {}
 }

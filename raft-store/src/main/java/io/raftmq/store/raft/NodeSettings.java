@@ -52,6 +52,8 @@ final class NodeSettings {
         // Snapshots are taken by trims alone.
         options.setSnapshotIntervalSecs(0);
         options.setDisableCli(true);
+        // A large state takes as long as it takes. The request fails when the follower's fetch does, or the connection.
+        options.setRpcInstallSnapshotTimeout(Integer.MAX_VALUE);
 
         RaftOptions raft = options.getRaftOptions();
         raft.setApplyBatch(APPLY_BATCH);
@@ -60,7 +62,6 @@ final class NodeSettings {
         raft.setMaxBodySize(MAX_BODY);
         raft.setMaxAppendBufferSize(MAX_BATCH);
         raft.setMaxByteCountPerRpc(MAX_FILE_PIECE);
-        raft.setMaxLogsInMemoryBytes(store.groups().logCacheBytes());
         raft.setMaxElectionDelayMs(
                 store.transport().nodeLiveness()
                         ? QUIET_ELECTION_SPREAD_MILLIS

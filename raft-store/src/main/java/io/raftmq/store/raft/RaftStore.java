@@ -77,6 +77,14 @@ public final class RaftStore implements AutoCloseable {
         host.erase(id);
     }
 
+    /**
+     * Whether this node's replica has applied an entry at or after {@code index} whose term is before {@code term}. A log with an
+     * entry of {@code term} at {@code index} then lacks committed entries.
+     */
+    public boolean hasAppliedEarlierTermAt(GroupId id, long index, long term) {
+        return host.hasAppliedEarlierTermAt(id, index, term);
+    }
+
     /** Every group that has a log, votes or state on this node's disk, whether it runs or not. */
     public Set<GroupId> localGroups() {
         return host.localGroups();

@@ -2,6 +2,9 @@ package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.google.protobuf.Message;
 import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
 import io.netty.util.concurrent.EventExecutor;
@@ -51,6 +54,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final Node node;
     private final RaftNodeOptions nodeOptions;
     private final NodeLife life;
+    private final LocalWrites localWrites;
+    private final Admission admission;
+    private final DivergenceCheck divergence;
+    private final Candidacy candidacy;
+    private final ReplicaLogManager logManager;
     private final Proposals proposals;
     private final ReadBarriers barriers;
     private final Successors successors;
@@ -80,7 +88,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 options.syncBeforeAck() ? log::syncedIndex : log::lastIndex,
                 whereabouts,
                 whereabouts::mayWait,
-                failure -> quarantine("a committed entry could not be taken in", failure));
+                this::deliveryFailed);
         this.history = ConfigurationHistory.load(host.state(), options.id(), log, mark);
         this.membership = new CommittedMembership(
                 history,
@@ -99,13 +107,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 whereabouts);
         this.reads = new RepairingReads(host, this, log, this::latestMembership, this::transferToHolder);
         this.storage = new GroupLogStorage(this, log, reads, history);
-        GroupServices services = new GroupServices(
-                storage,
-                new JournalVotes(
-                        options.id(),
-                        host.commitLog().votes(),
-                        () -> quarantine("the vote could not be written", null)),
-                snapshots);
+        this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
+        JournalVotes votes = new JournalVotes(
+                options.id(), host.commitLog().votes(), () -> quarantine("the vote could not be written", null));
+        this.localWrites = new LocalWrites(host.state(), host.pool());
+        this.admission = new Joining(host, options.id(), node, localWrites).admission(options, history);
+        this.divergence =
+                new DivergenceCheck(state, () -> snapshots.mark().importedUpTo(), votes::getTerm, this::diverged);
+        this.candidacy = new Candidacy(Peers.toJraft(self), admission, history, membership, this::configurationChanged);
+        this.logManager = new ReplicaLogManager(node, host.logCache(), divergence, candidacy, whereabouts::evicted);
+        GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,
                 listener,
@@ -119,15 +130,19 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.nodeOptions = NodeSettings.of(host.options(), options, host.transport(), services, stateMachine);
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
         nodeOptions.waitsForRoom(this::waitsForRoom);
+        nodeOptions.gate(this::refusal);
+        if (!options.id().equals(GroupId.METADATA)) {
+            nodeOptions.copies(new CopyRequests(Peers.toJraft(self), history, admission));
+        }
         if (options.firstLeader() != null && log.lastIndex() == 0) {
             nodeOptions.firstLeader(Peers.toJraft(options.firstLeader()));
         }
-        this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
         this.life = new NodeLife(node, nodeOptions);
         ProposalBudget budget = new ProposalBudget(host.options().groups().unappliedBytes());
         this.proposals = new Proposals(options.id(), node, leadership, budget, host.counters());
         this.barriers = new ReadBarriers(options.id(), node, leadership, delivery);
-        this.successors = new Successors(options.id(), host, log, node, nodeOptions, leadership, membership);
+        this.successors =
+                new Successors(options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership);
         this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), successors::neededFrom);
         this.changes = new MembershipChanges(options.id(), node);
         this.leadAgain = new LeadAgain(options.id(), node);
@@ -141,13 +156,28 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
             new Rings(steps, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
-                    .during(() -> life.begin(this::configurationChanged));
+                    .during(() -> life.begin(this::started));
         } catch (IllegalStateException | IllegalArgumentException e) {
             quarantine("Raft could not start", e);
         }
         if (quarantined.get()) {
             life.end();
         }
+    }
+
+    private void started() {
+        if (!logManager.isInUse()) {
+            throw new IllegalStateException(
+                    "JRaft does not use RaftMQ's log manager: this JRaft version is not supported");
+        }
+        configurationChanged();
+    }
+
+    private @Nullable String refusal(Message request) {
+        if (quarantined.get() || (request instanceof AppendEntriesRequest append && !divergence.accepts(append))) {
+            return "this replica is quarantined";
+        }
+        return admission.refusal(request);
     }
 
     @Override
@@ -289,6 +319,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
+    public boolean isCaughtUp(PeerAddress peer) {
+        return successors.isCaughtUp(peer);
+    }
+
+    @Override
+    public long membershipIndex() {
+        return membership.index();
+    }
+
+    @Override
     public boolean quarantined() {
         return quarantined.get();
     }
@@ -300,6 +340,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 membershipMayHaveChanged();
             }
             leadAgain.tick();
+            logManager.tick();
             trimmer.proceed();
         }
     }
@@ -309,6 +350,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (stopped.compareAndSet(false, true)) {
             end();
             delivery.close();
+            localWrites.close();
             onStop.run();
         }
     }
@@ -319,14 +361,15 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
-    public void logAdvanced() {
+    public void logAdvanced(LogEntry last) {
+        logManager.written(last);
         delivery.logAdvanced();
     }
 
     @Override
     public void configurationChanged() {
-        if (life.isRunning()) {
-            history.latest().ifPresent(latest -> nodeOptions.votersChanged(latest.allVoters()));
+        if (life.isRunning() && history.latest().isPresent()) {
+            nodeOptions.votersChanged(candidacy.candidates());
         }
     }
 
@@ -381,9 +424,28 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         }
     }
 
+    /** Quarantines this replica, also across restarts, because its state is not what the group's log yields. Returns at once. */
+    void diverged(String why) {
+        var unused = localWrites
+                .durably(() -> QuarantineMark.write(host.state(), id(), why))
+                .exceptionally(failure -> {
+                    LOG.warn("{}: the quarantine could not be recorded: {}", id(), failure.getMessage());
+                    return null;
+                });
+        quarantine(why, null);
+    }
+
     /** Whether an append waits for room on the disk. */
     boolean waitsForRoom() {
         return storage.waitsForRoom();
+    }
+
+    private void deliveryFailed(RuntimeException failure) {
+        if (failure instanceof ResumePoint.DivergedException) {
+            diverged(String.valueOf(failure.getMessage()));
+        } else {
+            quarantine("a committed entry could not be taken in", failure);
+        }
     }
 
     private void end() {

@@ -21,6 +21,7 @@ final class Successors {
     private final GroupId id;
     private final HostResources host;
     private final GroupLog log;
+    private final LogTail tail;
     private final Node node;
     private final RaftNodeOptions nodeOptions;
     private final Leadership leadership;
@@ -30,6 +31,7 @@ final class Successors {
             GroupId id,
             HostResources host,
             GroupLog log,
+            LogTail tail,
             Node node,
             RaftNodeOptions nodeOptions,
             Leadership leadership,
@@ -37,6 +39,7 @@ final class Successors {
         this.id = id;
         this.host = host;
         this.log = log;
+        this.tail = tail;
         this.node = node;
         this.nodeOptions = nodeOptions;
         this.leadership = leadership;
@@ -47,6 +50,13 @@ final class Successors {
     Optional<Long> lag(PeerAddress peer) {
         OptionalLong next = leadership.leads() ? nodeOptions.nextIndex(Peers.toJraft(peer)) : OptionalLong.empty();
         return next.isEmpty() ? Optional.empty() : Optional.of(Math.max(0, log.lastIndex() + 1 - next.getAsLong()));
+    }
+
+    /** See {@link RaftGroup#isCaughtUp}. */
+    boolean isCaughtUp(PeerAddress peer) {
+        return lag(peer)
+                .filter(entries -> entries <= MAX_LAG && log.lastIndex() + 1 - entries >= tail.firstIndex())
+                .isPresent();
     }
 
     /**
@@ -94,7 +104,7 @@ final class Successors {
     private boolean canTakeOver(PeerAddress to) {
         return membership.current().voters().contains(to)
                 && !host.transport().liveness().isSuspect(to.host(), to.port())
-                && lag(to).map(entries -> entries <= MAX_LAG).orElse(false);
+                && isCaughtUp(to);
     }
 
     private CompletableFuture<Void> refused(String why) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a group's steps run. At home, on the loop of whoever owns what its listener owns: there an entry goes from step to
  * step without waking a thread, and no step may wait. Aside, on threads that may: while the group replays what its log held at the
- * start, while it takes in a state that it fetched, and while its listener has to wait. A group without a home is always aside: its listener may wait, too.
+ * start or entries that were evicted from memory, while it takes in a state that it fetched, and while its listener has to wait. A group without a home is always aside: its listener may wait, too.
  */
 final class Whereabouts implements Place {
     private static final ThreadLocal<@Nullable Whereabouts> CURRENT = new ThreadLocal<>();
@@ -19,6 +19,8 @@ final class Whereabouts implements Place {
     private volatile boolean replaying = true;
     private volatile boolean fetching;
     private volatile boolean heldBack;
+    private volatile long evictedIndex;
+    private volatile long appliedIndex;
 
     Whereabouts(@Nullable EventExecutor home, Executor aside) {
         this.home = home;
@@ -34,6 +36,16 @@ final class Whereabouts implements Place {
     /** What was in the log at the start is replayed. */
     void replayed() {
         replaying = false;
+    }
+
+    /** Entries up to {@code index} leave memory before they are applied, and will be read from the disk. */
+    void evicted(long index) {
+        evictedIndex = index;
+    }
+
+    /** Entries up to {@code index} have been passed on to be applied. */
+    void applied(long index) {
+        appliedIndex = index;
     }
 
     /** A state is being fetched, and will be taken in. */
@@ -83,7 +95,12 @@ final class Whereabouts implements Place {
 
     /** Whether steps that are asked for now run aside. */
     boolean isAside() {
-        return home == null || replaying || fetching || heldBack || home.isShuttingDown();
+        return home == null
+                || replaying
+                || fetching
+                || heldBack
+                || appliedIndex < evictedIndex
+                || home.isShuttingDown();
     }
 
     private boolean isOnHomeLoop() {

@@ -1,8 +1,6 @@
 package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -75,8 +73,7 @@ final class AppendEntriesHandler {
     }
 
     private static @Nullable Node nodeOf(AppendEntriesRequest request) {
-        PeerId peer = new PeerId();
-        return peer.parse(request.getPeerId()) ? NodeManager.getInstance().get(request.getGroupId(), peer) : null;
+        return ReplicaRequests.find(request.getGroupId(), request.getPeerId());
     }
 
     /**
@@ -106,13 +103,13 @@ final class AppendEntriesHandler {
         AppendEntriesResponse empty = AppendEntriesResponse.getDefaultInstance();
         Message answer;
         if (node == null) {
-            answer = RESPONSES.newResponse(
-                    empty,
-                    RaftError.ENOENT,
-                    "no replica %s of group %s here",
-                    request.getPeerId(),
-                    request.getGroupId());
+            answer = ReplicaRequests.notFound(request.getGroupId(), request.getPeerId(), empty);
         } else {
+            Message refusal = ReplicaRequests.refusal(node, request, empty);
+            if (refusal != null) {
+                call.sendResponse(refusal);
+                return;
+            }
             answer = handed(node, call, request, !MessageType.isHeartbeat(request) && waitsForRoom(node));
         }
         if (answer != null) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a read barrier was overlooked, and 40 KiB for calls that wait for a thread. There is no setting for either, so they
  * are reached by reflection.
  */
-final class Excess {
+public final class Excess {
     private static final int CALLBACK_THREADS = 2;
     private static final int CALLBACKS_WAITING = 10_000;
     private static final long IDLE_SECONDS = 10;
@@ -89,7 +89,7 @@ final class Excess {
     }
 
     /** A field of JRaft's that has no accessor. */
-    static Field field(Class<?> owner, String name) {
+    public static Field field(Class<?> owner, String name) {
         try {
             Field field = owner.getDeclaredField(name);
             field.setAccessible(true);

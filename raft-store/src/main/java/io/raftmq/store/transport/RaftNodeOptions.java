@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
+import com.google.protobuf.Message;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import java.util.Collection;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,8 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
     private volatile BooleanSupplier waitsForRoom = () -> false;
+    private volatile RequestGate gate = request -> null;
+    private volatile Predicate<Message> copies = request -> false;
     private volatile long commitToldWithinMillis = COMMIT_TOLD_WITHIN_MILLIS;
 
     public RaftNodeOptions(RaftTransport transport) {
@@ -102,6 +106,24 @@ public final class RaftNodeOptions extends NodeOptions {
 
     boolean waitsForRoom() {
         return waitsForRoom.getAsBoolean();
+    }
+
+    /** Sets what may refuse requests to the node. */
+    public void gate(RequestGate requests) {
+        gate = requests;
+    }
+
+    public RequestGate gate() {
+        return gate;
+    }
+
+    /** Tells which of the node's own requests fill a new replica, and so count against the copy rate limit. */
+    public void copies(Predicate<Message> requests) {
+        copies = requests;
+    }
+
+    boolean isCopy(Message request) {
+        return copies.test(request);
     }
 
     /** How soon followers hear that a group's last entries are committed; 200 ms unless somebody waits there for them. */

@@ -47,6 +47,7 @@ public final class RaftTransport implements AutoCloseable {
     private final TransportOptions options;
     private final Endpoint endpoint;
     private final Lanes lanes;
+    private final CopyPace copyPace;
     private final AppendEntriesHandler appendEntries;
     private final NodeLiveness liveness;
     private final NodeNetwork network;
@@ -61,6 +62,7 @@ public final class RaftTransport implements AutoCloseable {
         this.options = options;
         NodeAddress self = options.connections().self();
         this.endpoint = new Endpoint(self.host(), self.port());
+        this.copyPace = new CopyPace(options.copyBytesPerSecond(), System::nanoTime);
         this.lanes = new Lanes(self.port());
         this.appendEntries = new AppendEntriesHandler(lanes.entries, lanes.urgent);
         this.liveness = new NodeLiveness(self);
@@ -133,6 +135,10 @@ public final class RaftTransport implements AutoCloseable {
     /** For tests: as if this process had noticed that it was paused. */
     void noticePause(long millis) {
         elections.onBlackout(millis);
+    }
+
+    CopyPace copyPace() {
+        return copyPace;
     }
 
     Executor commonLane() {

@@ -8,10 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import io.raftmq.store.transport.frame.Frame;
 import io.raftmq.store.transport.frame.FrameCodec;
@@ -43,11 +40,11 @@ final class RequestDispatcher implements RequestSink {
         this.appendEntries = appendEntries;
         this.elections = elections;
         route(MessageType.PING, new PingRequestProcessor(lanes.urgent), lanes.urgent);
-        route(MessageType.REQUEST_VOTE, new RequestVoteRequestProcessor(lanes.votes), lanes.votes);
-        route(MessageType.TIMEOUT_NOW, new TimeoutNowRequestProcessor(lanes.votes), lanes.votes);
+        route(MessageType.REQUEST_VOTE, ReplicaRequests.votes(), lanes.votes);
+        route(MessageType.TIMEOUT_NOW, ReplicaRequests.timeoutNow(), lanes.votes);
         route(MessageType.READ_INDEX, new ReadIndexRequestProcessor(lanes.urgent), lanes.urgent);
         route(MessageType.GET_FILE, new GetFileRequestProcessor(lanes.files), lanes.files);
-        route(MessageType.INSTALL_SNAPSHOT, new InstallSnapshotRequestProcessor(lanes.snapshots), lanes.snapshots);
+        route(MessageType.INSTALL_SNAPSHOT, ReplicaRequests.snapshots(), lanes.snapshots);
     }
 
     /** Each processor handles exactly the message type it is put under, so the cast is safe. */

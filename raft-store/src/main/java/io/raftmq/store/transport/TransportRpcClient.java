@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -138,8 +139,52 @@ final class TransportRpcClient implements RpcClient {
         if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
             nudger.onSending(append);
         }
+        long timeout = timeoutFor(request, timeoutMillis);
+        RaftNodeOptions node = options;
+        if (node == null || !node.isCopy(whole)) {
+            send(to, endpoint, whole, timeout, executor, reply);
+        } else if (whole instanceof AppendEntriesRequest append) {
+            send(
+                    to,
+                    endpoint,
+                    whole,
+                    timeout,
+                    executor,
+                    paced(to, append.getData().size(), executor, reply));
+        } else {
+            Reply counted = (response, failure) -> {
+                if (response instanceof GetFileResponse piece) {
+                    to.copyPace().charge(piece.getData().size());
+                }
+                reply.complete(response, failure);
+            };
+            to.runLater(
+                    () -> send(to, endpoint, whole, timeout, executor, counted),
+                    to.copyPace().charge(0));
+        }
+    }
+
+    /**
+     * Delays the acknowledgement of copied entries. A replicator has a window of requests in flight, so that slows it down, without
+     * holding payloads or running into a timeout.
+     */
+    private static Reply paced(RaftTransport to, int bytes, Executor executor, Reply reply) {
+        return (response, failure) -> {
+            long pause = response instanceof AppendEntriesResponse answer && answer.getSuccess()
+                    ? to.copyPace().charge(bytes)
+                    : 0;
+            if (pause == 0) {
+                reply.complete(response, failure);
+            } else {
+                to.runLater(() -> completeLater(to, executor, () -> reply.complete(response, failure)), pause);
+            }
+        };
+    }
+
+    private static void send(
+            RaftTransport to, Endpoint endpoint, Message request, long timeoutMillis, Executor executor, Reply reply) {
         try {
-            to.call(endpoint, whole, timeoutFor(request, timeoutMillis), executor, reply);
+            to.call(endpoint, request, timeoutMillis, executor, reply);
         } catch (RemotingException notSent) {
             // Not thrown on: JRaft would handle it where a retry cannot be hastened.
             completeLater(to, executor, () -> reply.complete(null, notSent));

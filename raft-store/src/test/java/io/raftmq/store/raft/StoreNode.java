@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ final class StoreNode implements AutoCloseable {
     /** To be set before {@link #open}. */
     long maxLogBytes = 1L << 30;
 
+    /** Changes to the options; to be set before {@link #open}. */
+    UnaryOperator<RaftStoreOptions> tuning = options -> options;
+
     private @Nullable RaftStore store;
     private @Nullable ExecutorService loop;
     private @Nullable EventLoops sockets;
@@ -44,7 +48,7 @@ final class StoreNode implements AutoCloseable {
     StoreNode open() {
         loop = Executors.newSingleThreadExecutor();
         sockets = new EventLoops("store-node", 1);
-        store = RaftStore.open(options(), sockets, (what, cause) -> faults.add(what + ": " + cause));
+        store = RaftStore.open(tuning.apply(options()), sockets, (what, cause) -> faults.add(what + ": " + cause));
         return this;
     }
 

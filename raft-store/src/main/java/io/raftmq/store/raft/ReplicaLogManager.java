@@ -1,0 +1,213 @@
+package io.raftmq.store.raft;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.LogManagerOptions;
+import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
+import com.alipay.sofa.jraft.util.SegmentList;
+import io.raftmq.store.transport.Excess;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JRaft's log manager, with three changes: its cache never keeps a quorum from committing, applied entries are never overwritten
+ * ({@link DivergenceCheck}), and {@link Candidacy} decides which configuration the node acts on.
+ *
+ * <p>JRaft keeps each entry on the heap until it is applied, and refuses more at a limit. But a new leader commits nothing before
+ * the last entry of its log has a quorum, so a follower that lags by more than the limit would wait for the commit, and the commit
+ * for the follower. Here entries that are written and cannot be applied yet are evicted, and read back later.
+ */
+final class ReplicaLogManager extends LogManagerImpl {
+    private static final Field OF_NODE = Excess.field(NodeImpl.class, "logManager");
+    private static final Field CACHE = Excess.field(LogManagerImpl.class, "logsInMemory");
+    private static final Field WRITE_LOCK = Excess.field(LogManagerImpl.class, "writeLock");
+
+    /** A cache that has not changed for this many ticks holds entries that wait for a quorum. */
+    private static final int STALLED_TICKS = 10;
+
+    private final Node node;
+    private final LogCacheBudget budget;
+    private final DivergenceCheck divergence;
+    private final Candidacy candidacy;
+    private final LongConsumer evicting;
+    private final SegmentList<LogEntry> cache;
+    private final Lock writeLock;
+
+    private volatile @Nullable FSMCaller applier;
+    private volatile long appliedIndex;
+
+    /** The id object of the entry written last. Compared by identity: an entry that was truncated and sent again has another. */
+    private volatile @Nullable LogId written;
+
+    /** This cache's share of the budget. Written under the lock of {@code this}. */
+    private volatile long counted;
+
+    private boolean released;
+
+    // On the ticking thread:
+    private long countedAtTick;
+    private int stalledTicks;
+
+    /** @param evicting told the last index of entries that are about to be evicted: applying them will read the disk */
+    @SuppressWarnings("unchecked")
+    ReplicaLogManager(
+            Node node, LogCacheBudget budget, DivergenceCheck divergence, Candidacy candidacy, LongConsumer evicting) {
+        this.node = node;
+        this.budget = budget;
+        this.divergence = divergence;
+        this.candidacy = candidacy;
+        this.evicting = evicting;
+        try {
+            this.cache = (SegmentList<LogEntry>) CACHE.get(this);
+            this.writeLock = (Lock) WRITE_LOCK.get(this);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Replaces the node's own log manager. To be called after JRaft has created that and before it initializes it. */
+    void install() {
+        try {
+            OF_NODE.set(node, this);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Whether the node that has been started uses this log manager. */
+    boolean isInUse() {
+        return applier != null;
+    }
+
+    @Override
+    public boolean init(LogManagerOptions options) {
+        applier = options.getFsmCaller();
+        return super.init(options);
+    }
+
+    @Override
+    public ConfigurationEntry checkAndSetConfiguration(ConfigurationEntry current) {
+        return candidacy.effective(current, super.checkAndSetConfiguration(current), this);
+    }
+
+    @Override
+    public void appendEntries(List<LogEntry> entries, StableClosure done) {
+        long conflict = firstConflict(entries);
+        if (conflict > 0 && !divergence.mayOverwrite(conflict, appliedIndex)) {
+            done.run(new Status(RaftError.EIO, "the replica diverged from the leader's log"));
+            return;
+        }
+        super.appendEntries(entries, done);
+        count();
+    }
+
+    /** The first index at which the log has an entry of another term, or 0. A leader's own entries have no index yet. */
+    private long firstConflict(List<LogEntry> entries) {
+        if (entries.isEmpty() || entries.get(0).getId().getIndex() == 0) {
+            return 0;
+        }
+        long last = getLastLogIndex();
+        for (LogEntry entry : entries) {
+            long index = entry.getId().getIndex();
+            if (index > last) {
+                break;
+            }
+            long term = getTerm(index);
+            if (term != 0 && term != entry.getId().getTerm()) {
+                return index;
+            }
+        }
+        return 0;
+    }
+
+    @Override
+    public void setAppliedId(LogId applied) {
+        appliedIndex = Math.max(appliedIndex, applied.getIndex());
+        super.setAppliedId(applied);
+        count();
+    }
+
+    /** Applies backpressure only while the disk or the state machine will make room. */
+    @Override
+    public boolean hasAvailableCapacityToAppendEntries(int required) {
+        boolean follows = node.getNodeState() != State.STATE_LEADER;
+        if (follows && cache.estimatedBytes() > budget.groupLimit() && !isApplying()) {
+            evictWritten();
+        }
+        return cache.estimatedBytes() <= budget.groupLimit()
+                && !(follows && budget.isFull())
+                && super.hasAvailableCapacityToAppendEntries(required);
+    }
+
+    /** The log storage has all entries up to this one. */
+    void written(LogEntry last) {
+        written = last.getId();
+        if (budget.isExceeded()) {
+            evictWritten();
+        }
+    }
+
+    /** Gives the node's budget back what a group without a quorum holds. To be called about ten times a second. */
+    void tick() {
+        if (counted == 0) {
+            return;
+        }
+        count();
+        stalledTicks = counted == countedAtTick ? stalledTicks + 1 : 0;
+        countedAtTick = counted;
+        if (stalledTicks >= STALLED_TICKS && node.getNodeState() != State.STATE_LEADER && !isApplying()) {
+            stalledTicks = 0;
+            evictWritten();
+        }
+    }
+
+    @Override
+    public void shutdown() {
+        super.shutdown();
+        synchronized (this) {
+            released = true;
+        }
+        count();
+    }
+
+    private boolean isApplying() {
+        FSMCaller caller = applier;
+        return caller != null && caller.getLastCommittedIndex() > caller.getLastAppliedIndex();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void evictWritten() {
+        LogId last = written;
+        if (last == null) {
+            return;
+        }
+        writeLock.lock();
+        try {
+            long index = last.getIndex();
+            LogEntry cached = getEntryFromMemory(index);
+            if (cached != null && cached.getId() == last) {
+                evicting.accept(index);
+                cache.removeFromFirstWhen(entry -> entry.getId().getIndex() <= index);
+            }
+        } finally {
+            writeLock.unlock();
+        }
+        count();
+    }
+
+    private synchronized void count() {
+        long now = released ? 0 : cache.estimatedBytes();
+        budget.add(now - counted);
+        counted = now;
+    }
+}

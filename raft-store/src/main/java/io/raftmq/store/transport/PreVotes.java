@@ -1,0 +1,50 @@
+package io.raftmq.store.transport;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.util.Utils;
+import com.google.protobuf.Message;
+import java.lang.reflect.Field;
+
+/**
+ * Answers pre-votes by term, leader lease and log alone. JRaft also refuses a candidate that is not in the voter's own
+ * configuration, but a voter that missed a membership change does not know the only replica that can win (Raft dissertation,
+ * section 4.1). JRaft's real vote has no such check.
+ */
+final class PreVotes {
+    private static final Field LOG_MANAGER = Excess.field(NodeImpl.class, "logManager");
+    private static final Field LEADER_HEARD = Excess.field(NodeImpl.class, "lastLeaderTimestamp");
+
+    private PreVotes() {}
+
+    static Message answer(Node node, RequestVoteRequest request) {
+        Message answer = ((RaftServerService) node).handlePreVoteRequest(request);
+        if (answer instanceof RequestVoteResponse response
+                && !response.getGranted()
+                && !response.hasErrorResponse()
+                && request.getTerm() >= response.getTerm()
+                && wouldGrant(node, request)) {
+            return response.toBuilder().setGranted(true).build();
+        }
+        return answer;
+    }
+
+    private static boolean wouldGrant(Node node, RequestVoteRequest request) {
+        try {
+            long silentMillis = Utils.monotonicMs() - LEADER_HEARD.getLong(node);
+            boolean leaseValid = node.getLeaderId() != null
+                    && silentMillis < node.getOptions().getElectionTimeoutMs();
+            LogId last = ((LogManager) LOG_MANAGER.get(node)).getLastLogId(false);
+            return !node.isLeader()
+                    && !leaseValid
+                    && new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(last) >= 0;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.raftmq.store.transport;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseFactory;
+import com.google.protobuf.Message;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes one type of request through a replica's {@link RequestGate} to its JRaft node. JRaft's own processors would look the
+ * node up a second time, and might find a replica that was started after the gate of its predecessor was asked.
+ */
+final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
+    private static final RpcResponseFactory RESPONSES = new RpcResponseFactory() {};
+
+    /** Returns the response, or null if {@code done} sends it later. */
+    private interface Handler<T> {
+        @Nullable
+        Message handle(Node node, T request, RpcRequestClosure done);
+    }
+
+    private final Class<T> type;
+    private final Message responseType;
+    private final Function<T, String> group;
+    private final Function<T, String> peer;
+    private final Handler<T> handler;
+
+    private ReplicaRequests(
+            Class<T> type,
+            Message responseType,
+            Function<T, String> group,
+            Function<T, String> peer,
+            Handler<T> handler) {
+        this.type = type;
+        this.responseType = responseType;
+        this.group = group;
+        this.peer = peer;
+        this.handler = handler;
+    }
+
+    static RpcProcessor<RequestVoteRequest> votes() {
+        return new ReplicaRequests<>(
+                RequestVoteRequest.class,
+                RequestVoteResponse.getDefaultInstance(),
+                RequestVoteRequest::getGroupId,
+                RequestVoteRequest::getPeerId,
+                (node, request, done) -> request.getPreVote()
+                        ? PreVotes.answer(node, request)
+                        : ((RaftServerService) node).handleRequestVoteRequest(request));
+    }
+
+    static RpcProcessor<TimeoutNowRequest> timeoutNow() {
+        return new ReplicaRequests<>(
+                TimeoutNowRequest.class,
+                TimeoutNowResponse.getDefaultInstance(),
+                TimeoutNowRequest::getGroupId,
+                TimeoutNowRequest::getPeerId,
+                (node, request, done) -> ((RaftServerService) node).handleTimeoutNowRequest(request, done));
+    }
+
+    static RpcProcessor<InstallSnapshotRequest> snapshots() {
+        return new ReplicaRequests<>(
+                InstallSnapshotRequest.class,
+                InstallSnapshotResponse.getDefaultInstance(),
+                InstallSnapshotRequest::getGroupId,
+                InstallSnapshotRequest::getPeerId,
+                (node, request, done) -> ((RaftServerService) node).handleInstallSnapshot(request, done));
+    }
+
+    /** The running replica {@code peer} of {@code group}, or null. */
+    static @Nullable Node find(String group, String peer) {
+        PeerId id = new PeerId();
+        return id.parse(peer) ? NodeManager.getInstance().get(group, id) : null;
+    }
+
+    /** The error response if the replica's gate refuses the request, else null. */
+    static @Nullable Message refusal(Node node, Message request, Message responseType) {
+        String why = node.getOptions() instanceof RaftNodeOptions options
+                ? options.gate().refusal(request)
+                : null;
+        return why == null ? null : RESPONSES.newResponse(responseType, RaftError.EBUSY, "%s", why);
+    }
+
+    /** The error response for a replica that does not run on this node. */
+    static Message notFound(String group, String peer, Message responseType) {
+        return RESPONSES.newResponse(responseType, RaftError.ENOENT, "no replica %s of group %s here", peer, group);
+    }
+
+    @Override
+    public void handleRequest(RpcContext call, T request) {
+        Message response = respond(call, request);
+        if (response != null) {
+            call.sendResponse(response);
+        }
+    }
+
+    private @Nullable Message respond(RpcContext call, T request) {
+        Node node = find(group.apply(request), peer.apply(request));
+        if (node == null) {
+            return notFound(group.apply(request), peer.apply(request), responseType);
+        }
+        Message refusal = refusal(node, request, responseType);
+        return refusal != null ? refusal : handler.handle(node, request, new RpcRequestClosure(call, responseType));
+    }
+
+    @Override
+    public String interest() {
+        return type.getName();
+    }
+}
