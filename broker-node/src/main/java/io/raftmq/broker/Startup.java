@@ -64,8 +64,9 @@ final class Startup {
                 .withLimits(maxBytes, MIN_FREE_BYTES, BrokerConfig.Storage.RESERVED_SEGMENTS)
                 .withSpareBytes(storage.spareBytes())
                 .withDirect(storage.direct());
-        TransportOptions transport =
-                options.transport().withBindTo(new InetSocketAddress(config.listenHost(), config.raftPort()));
+        TransportOptions transport = options.transport()
+                .withBindTo(new InetSocketAddress(config.listenHost(), config.raftPort()))
+                .withCopyBytesPerSecond(config.limits().copyBytesPerSecond());
         transport = transport.withConnections(transport.connections().withTls(tls(config.raftTls())));
         return options.withCommitLog(log).withTransport(transport);
     }

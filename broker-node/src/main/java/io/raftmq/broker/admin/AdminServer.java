@@ -130,6 +130,11 @@ public final class AdminServer implements AutoCloseable {
                             .append(id)
                             .append(": ")
                             .append(why));
+            shown.host()
+                    .keptForSafety()
+                    .forEach(id -> lines.append("\nnot erased ")
+                            .append(id)
+                            .append(": this copy has committed entries that the partition's leader lacks"));
         }
         return new Page(status, PLAIN, lines.append('\n').toString());
     }

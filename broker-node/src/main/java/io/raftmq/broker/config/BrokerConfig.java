@@ -103,8 +103,9 @@ public record BrokerConfig(
             long carryFromBytes,
             Duration keepDeparted,
             Duration rebuildAfter,
-            Duration stateCheckInterval) {
-        /** With the default of {@code state.check.interval}. */
+            Duration stateCheckInterval,
+            long copyBytesPerSecond) {
+        /** With the defaults of the later settings. */
         public Limits(
                 Duration requestTimeout,
                 long backlogBytes,
@@ -125,7 +126,8 @@ public record BrokerConfig(
                     carryFromBytes,
                     keepDeparted,
                     rebuildAfter,
-                    Duration.ofMillis(new SettingValues(Map.of(), Map.of()).number(Setting.STATE_CHECK_INTERVAL)));
+                    Duration.ofMillis(new SettingValues(Map.of(), Map.of()).number(Setting.STATE_CHECK_INTERVAL)),
+                    new SettingValues(Map.of(), Map.of()).number(Setting.PARTITION_COPY_RATE));
         }
     }
 
@@ -224,7 +226,8 @@ public record BrokerConfig(
                         values.number(Setting.RETENTION_CARRY_FROM),
                         Duration.ofMillis(values.number(Setting.PARTITION_KEEP_DEPARTED)),
                         Duration.ofMillis(values.number(Setting.PARTITION_REBUILD_AFTER)),
-                        Duration.ofMillis(values.number(Setting.STATE_CHECK_INTERVAL))),
+                        Duration.ofMillis(values.number(Setting.STATE_CHECK_INTERVAL)),
+                        values.number(Setting.PARTITION_COPY_RATE)),
                 values.integer(Setting.NODE_LOOPS),
                 values.integer(Setting.FEATURE_LEVEL),
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),

@@ -309,6 +309,14 @@ public enum Setting {
             86_400_000,
             "How long a node keeps its copy of a partition that has moved away. A deleted topic's goes at once, a damaged"
                     + " one too."),
+    PARTITION_COPY_RATE(
+            "partition.copy.bytes-per-second",
+            ValueKind.SIZE,
+            "100MiB",
+            0,
+            1L << 40,
+            "The rate at which a node copies existing data for new replicas (moves, drains, rebuilds), all partitions"
+                    + " together. New messages and voters that catch up are not limited. 0: no limit."),
     PARTITION_REBUILD_AFTER(
             "partition.rebuild-after",
             ValueKind.DURATION,
