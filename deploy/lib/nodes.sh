@@ -123,7 +123,7 @@ launch_node() {
   # Not a child that dies with the terminal: a session of its own.
   local detach=nohup
   ! command -v setsid >/dev/null || detach=setsid
-  # RocksDB unpacks its native library at each start, and a killed process leaves it behind: where it is overwritten.
+  # RocksDB's native library is unpacked there for a moment: the temporary directory may be mounted noexec.
   ROCKSDB_SHAREDLIB_DIR="$DIR/n$1" "$detach" "${JVM[@]}" io.raftmq.broker.Main server --config "$(config_file "$1")" \
     >>"$DIR/n$1.log" 2>&1 </dev/null &
   echo $! >"$DIR/n$1.pid"
@@ -175,7 +175,7 @@ await_gone() {
 # Asks the nodes given to end in good order, all at once, and kills those that do not within 20 s.
 stop_nodes() {
   local n pid
-  declare -A stopping=()
+  local -a stopping=()
   for n in "$@"; do
     if pid=$(node_pid "$n"); then
       stopping[$n]=$pid

@@ -50,10 +50,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} replicas on {{ $labels.instance }} are damaged and are not being made anew'
+          summary: '{{ $value }} replicas on {{ $labels.instance }} are out of action'
           description: >-
-            That needs all other replicas of the partition alive, and a majority without this one. /health/ready of the node
-            names the replicas. Look at its disk, too. See "A replica in quarantine".
+            /health/ready of the node names them and says why. A corrupt one is rebuilt once all other replicas of its partition
+            are alive and a majority; look at the disk, too. For one that failed, the node's log has the cause. See "A replica in quarantine".
 
       - alert: RaftmqStateMismatch
         expr: increase(raftmq_state_mismatches_total[1h]) > 0

@@ -108,7 +108,7 @@ final class Startup {
             throw new IdentityException(
                     "the cluster knows this data directory at " + known.host() + ":" + known.port()
                             + ", and this node is at " + self.host() + ":" + self.port()
-                            + ": set advertised.host and raft.port as they were, or begin with an empty directory beside other nodes");
+                            + ": set advertised.host and raft.port as they were; a data directory cannot change its Raft address");
         }
     }
 

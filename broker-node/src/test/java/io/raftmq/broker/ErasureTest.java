@@ -46,6 +46,7 @@ import io.raftmq.store.raft.RaftStoreOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -190,6 +191,16 @@ class ErasureTest {
                         || !store.localGroups().contains(GROUP));
 
         image = placedAt(self);
+        leadsAgainWithItsLog(term);
+    }
+
+    @Test
+    void aReplicaThatFailsWithoutCorruptionIsRestartedWithItsData() throws Exception {
+        long term = leadsInTerm();
+
+        Objects.requireNonNull(partitions.get(GROUP)).onFailed("a bug");
+
+        Nodes.await("stopped", () -> store.group(GROUP).isEmpty());
         leadsAgainWithItsLog(term);
     }
 

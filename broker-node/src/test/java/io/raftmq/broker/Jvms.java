@@ -11,16 +11,21 @@ final class Jvms {
 
     /** Runs the class's {@code main}; what it prints goes to the file. */
     static Process start(Path output, Class<?> main, String... arguments) throws IOException {
+        return start(output, List.of(), main, arguments);
+    }
+
+    /** The same, with more flags for the JVM. */
+    static Process start(Path output, List<String> flags, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                // A process that ends suddenly leaves RocksDB's unpacked library behind.
                 "-Djava.io.tmpdir=" + output.getParent(),
                 "-cp",
-                classPath(),
-                main.getName()));
+                classPath()));
+        command.addAll(flags);
+        command.add(main.getName());
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -50,4 +50,12 @@ public interface GroupListener {
      * above reports it and has the replica rebuilt from its peers.
      */
     void onQuarantined(String why);
+
+    /**
+     * This replica stopped because of a bug or a fault of its environment. Nothing says that its data is corrupt, and the same
+     * fault may strike every replica, so it must not be erased. It may be stopped and started again.
+     */
+    default void onFailed(String why) {
+        onQuarantined(why);
+    }
 }

@@ -168,7 +168,7 @@ final class NodeMetrics implements AutoCloseable {
         gauge("raftmq.partitions.led", "Partitions led here", node, NodeMetrics::led);
         gauge(
                 "raftmq.partitions.quarantined",
-                "Replicas that stopped for good on this run",
+                "Replicas that are out of action: corrupt, or failed and waiting for a restart",
                 node,
                 n -> n.host().quarantined().size());
         gauge(

@@ -128,6 +128,7 @@ public final class ClusterEntry {
     }
 
     private void join(BootstrapStep.Join join) throws IdentityException, NotTakenException, InterruptedException {
+        String why = "";
         for (NodeEndpoint node : config.otherInitialNodes()) {
             PeerIdentity peer = lastAnswers.get(node.id());
             if (peer == null || !peer.formed()) {
@@ -144,10 +145,22 @@ public final class ClusterEntry {
                         answer.getIncarnation());
                 return;
             } catch (CompletionException e) {
-                onRefusal(e);
+                String refused = onRefusal(e);
+                why = why.isEmpty() ? refused : why;
             }
         }
-        Thread.sleep(PAUSE_MS);
+        waitFor(why.isEmpty() ? noLeader(join) : why);
+    }
+
+    private String noLeader(BootstrapStep.Join join) {
+        List<Integer> members = lastAnswers.values().stream()
+                .filter(PeerIdentity::formed)
+                .map(PeerIdentity::nodeId)
+                .sorted()
+                .toList();
+        return "the nodes " + members + " belong to cluster " + join.clusterId()
+                + ", which has no metadata leader: waiting"
+                + " for a majority of its old nodes. Keep their data directories: empty nodes cannot replace them";
     }
 
     /** Asks the node, and whom it names as the metadata group's leader: that one need not be among the initial nodes. */
@@ -171,12 +184,13 @@ public final class ClusterEntry {
                 .join();
     }
 
-    private void onRefusal(CompletionException e) throws NotTakenException, InterruptedException {
+    /** Why to wait; empty if the node that was asked knows no metadata leader. */
+    private String onRefusal(CompletionException e) throws NotTakenException {
         if (!(e.getCause() instanceof PeerFailureException failure)) {
             throw e;
         }
         if (failure.code() == ErrorCode.NOT_META_LEADER) {
-            return; // the next node may be the one
+            return ""; // the next node may be the one
         }
         boolean inUse = failure.code() == ErrorCode.NODE_ID_IN_USE;
         if (inUse && idInUseSince == 0) {
@@ -186,7 +200,7 @@ public final class ClusterEntry {
         if (failure.code().retry() == ErrorCode.Retry.NEVER && !patient) {
             throw new NotTakenException("the cluster does not take this node: " + failure.getMessage(), failure);
         }
-        waitFor("the cluster does not take this node yet: " + failure.code() + ": " + failure.getMessage());
+        return "the cluster does not take this node yet: " + failure.code() + ": " + failure.getMessage();
     }
 
     private void waitFor(String why) throws InterruptedException {

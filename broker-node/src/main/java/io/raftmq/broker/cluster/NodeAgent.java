@@ -7,6 +7,7 @@ import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
+import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,9 @@ public final class NodeAgent {
     private void registered(RegisterNodeResponse answer) {
         if (answer.getIncarnation() != incarnation) {
             stopNode.accept("the cluster knows this data directory as incarnation " + answer.getIncarnation()
-                    + ", it says " + incarnation + " itself: begin with an empty directory");
+                    + ", it says " + incarnation
+                    + " itself: check that data.dir is this node's current directory, and no copy. "
+                    + Corruption.ADVICE);
             return;
         }
         LOG.info("node {}: registered, epoch {}", registration.getNode().getId(), answer.getEpoch());

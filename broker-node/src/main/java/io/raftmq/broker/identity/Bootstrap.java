@@ -66,7 +66,9 @@ public final class Bootstrap {
         List<Integer> silent =
                 expected.stream().filter(id -> !directories.containsKey(id)).toList();
         if (!silent.isEmpty()) {
-            return new BootstrapStep.Wait("the cluster is new, and the nodes " + silent + " do not answer yet");
+            return new BootstrapStep.Wait(
+                    "the nodes " + silent + " do not answer yet. This node's data directory is empty: it"
+                            + " joins their cluster if they have one, and forms one only if all of them are empty too");
         }
         if (directories.values().stream().distinct().count() != directories.size()) {
             return new BootstrapStep.Refuse("two nodes have the same data directory, copied perhaps: " + directories);

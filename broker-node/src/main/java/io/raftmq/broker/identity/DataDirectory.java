@@ -1,5 +1,7 @@
 package io.raftmq.broker.identity;
 
+import io.raftmq.store.Corruption;
+import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path path, int nodeId, UUID freshDirectory) throws IdentityException {
         DirectoryLock lock;
         try {
-            Files.createDirectories(path);
+            Directories.createDurably(path);
             lock = DirectoryLock.take(path);
         } catch (IOException e) {
             throw new IdentityException("the data directory " + path + " cannot be used: " + e, e);
@@ -81,15 +83,18 @@ public final class DataDirectory implements AutoCloseable {
         Path owner = store.resolve(OWNER);
         try {
             if (!identity.storeMade()) {
-                Files.createDirectories(store);
+                Directories.createDurably(store);
                 writeSynced(owner, identity.directory().toString());
                 identity = identity.withStoreMade();
                 write();
-            } else if (!Files.exists(owner)
-                    || !Files.readString(owner).equals(identity.directory().toString())) {
+            } else if (!Files.exists(owner)) {
+                throw new IdentityException("the store in " + store + " is gone: it has no file " + OWNER
+                        + ". If it is on a volume of its own, mount that. " + Corruption.ADVICE);
+            } else if (!Files.readString(owner, StandardCharsets.ISO_8859_1)
+                    .equals(identity.directory().toString())) {
                 throw new IdentityException(
-                        "the store in " + store + " is gone or is another directory's: restore it, or"
-                                + " delete the whole data directory, and the node joins anew");
+                        owner + " is corrupt, or the store is another directory's: it does not name "
+                                + identity.directory() + ". " + Corruption.ADVICE);
             }
         } catch (IOException e) {
             throw new IdentityException("the store in " + store + " cannot be used: " + e, e);
@@ -117,7 +122,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static Identity read(Path file, int nodeId) throws IOException, IdentityException {
         if (Files.size(file) > MAX_BYTES) {
-            throw new IdentityException(file + " is no identity file: it is larger than " + MAX_BYTES + " bytes");
+            throw new IdentityException(
+                    file + " is no identity file: it is larger than " + MAX_BYTES + " bytes. " + Corruption.ADVICE);
         }
         Identity identity;
         try {
@@ -145,7 +151,8 @@ public final class DataDirectory implements AutoCloseable {
                     .orElse(null);
             if (other != null) {
                 throw new IdentityException("the data directory " + path + " holds " + other.getFileName()
-                        + " and no identity file: name an empty directory, or restore the file");
+                        + " and no identity file: check data.dir. If this was a node's directory, it is damaged. "
+                        + Corruption.ADVICE);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.identity;
 
+import io.raftmq.store.Corruption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ final class IdentityText {
     static Identity read(String text) throws IdentityException {
         List<String> lines = text.lines().toList();
         if (lines.isEmpty() || !lines.get(0).startsWith(MAGIC + " ")) {
-            throw new IdentityException("is not an identity file");
+            throw new IdentityException(
+                    "is not an identity file: it is damaged, or data.dir is wrong. " + Corruption.ADVICE);
         }
         try {
             int version = Integer.parseInt(lines.get(0).substring(MAGIC.length() + 1));
@@ -61,7 +63,7 @@ final class IdentityText {
             }
             int crcLine = text.lastIndexOf("crc32c ");
             if (crcLine < 0 || !text.substring(crcLine).equals("crc32c " + crc(text.substring(0, crcLine)) + '\n')) {
-                throw new IdentityException("is damaged: its CRC32C does not match");
+                throw new IdentityException("is damaged: its CRC32C does not match. " + Corruption.ADVICE);
             }
             List<Founder> founders = new ArrayList<>();
             for (String line : lines.subList(7, lines.size() - 1)) {
@@ -77,7 +79,7 @@ final class IdentityText {
                     founders,
                     value(lines.get(6), "store").equals(MADE));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new IdentityException("is malformed: " + e.getMessage(), e);
+            throw new IdentityException("is malformed: " + e.getMessage() + ". " + Corruption.ADVICE, e);
         }
     }
 

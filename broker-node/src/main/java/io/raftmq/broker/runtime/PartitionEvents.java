@@ -9,4 +9,9 @@ public interface PartitionEvents {
 
     /** It stopped for good on this run; the node goes on without it. */
     void quarantined(GroupId id, String why);
+
+    /** It stopped because of a bug or a fault of the environment; its data is not known to be corrupt. */
+    default void failed(GroupId id, String why) {
+        quarantined(id, why);
+    }
 }

@@ -5,6 +5,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.Repair;
+import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
@@ -145,7 +146,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
     }
 
-    /** Replicas that stopped for good on this run, and why. */
+    /** Replicas that are out of action, corrupt or failed, and why. */
     public Map<GroupId, String> quarantined() {
         return quarantine.reasons();
     }
@@ -192,6 +193,14 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         execute(() -> stop(id));
     }
 
+    @Override
+    public void failed(GroupId id, String why) {
+        if (!closing) {
+            quarantine.failures().add(id, why, nanos());
+            execute(() -> stop(id));
+        }
+    }
+
     /** Stops every replica and keeps its data. Blocks until nothing touches their state any more. */
     @Override
     public void close() {
@@ -235,6 +244,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     }
 
     private void reconcile() {
+        notStarted.addAll(quarantine.failures().takeDue(nanos()));
         MetadataImage now = image.get();
         // Found first, started afterwards: the JVM would compile all of a start into a loop over every partition.
         List<Partition> missing = now.partitions().values().stream()
@@ -307,7 +317,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                     runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found
         } catch (RuntimeException e) {
             LOG.error("group {}: cannot be started here", id, e);
-            quarantine.add(id, "cannot be started: " + e.getMessage());
+            if (Corruption.caused(e)) {
+                quarantine.add(id, "cannot be started: " + e.getMessage());
+            } else {
+                failed(id, "cannot be started: " + e.getMessage());
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.ProposedEntry;
 import io.raftmq.broker.partition.Retention;
 import io.raftmq.store.CommittedEntry;
+import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One partition's replica on the loop that owns its state: replays what is committed, and decides and proposes while it
- * leads. One that cannot read its own entries or state stops for good. All of it runs as tasks of its mailbox; only the
+ * leads. One that cannot read its own entries or state stops. All of it runs as tasks of its mailbox; only the
  * mailbox itself and {@link #whileLeading} are for any thread.
  */
 final class PartitionReplica {
@@ -284,7 +285,12 @@ final class PartitionReplica {
             try {
                 end();
             } finally {
-                events.quarantined(id, "cannot " + what + ": " + e.getMessage());
+                String why = "cannot " + what + ": " + e.getMessage();
+                if (Corruption.caused(e)) {
+                    events.quarantined(id, why);
+                } else {
+                    events.failed(id, why);
+                }
             }
         }
     }

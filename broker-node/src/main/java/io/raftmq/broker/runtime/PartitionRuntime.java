@@ -324,4 +324,10 @@ public final class PartitionRuntime implements GroupListener {
         events.quarantined(id, why);
         mailbox.submit(replica::end);
     }
+
+    @Override
+    public void onFailed(String why) {
+        events.failed(id, why);
+        mailbox.submit(replica::end);
+    }
 }

@@ -11,9 +11,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The replicas on this node that take no part any more, and why. Thread-safe. */
+/** The replicas on this node that are out of action, and why: corrupt ones, and {@link FailedReplicas}. Thread-safe. */
 public final class Quarantine {
     private final Map<GroupId, String> reasons = new ConcurrentHashMap<>();
+    private final FailedReplicas failures = new FailedReplicas();
     private final int nodeId;
     private final Supplier<Collection<GroupId>> localGroups;
     private final Supplier<MetadataImage> image;
@@ -28,6 +29,11 @@ public final class Quarantine {
         this.image = image;
     }
 
+    FailedReplicas failures() {
+        return failures;
+    }
+
+    /** The replica is corrupt. */
     void add(GroupId id, String why) {
         reasons.put(id, why);
     }
@@ -35,20 +41,23 @@ public final class Quarantine {
     /** The replica was erased. */
     void end(GroupId id) {
         reasons.remove(id);
+        failures.forget(id);
     }
 
     boolean holds(GroupId id) {
-        return reasons.containsKey(id);
+        return reasons.containsKey(id) || failures.holds(id);
     }
 
     /** Each replica's reason, as of this run of the process. */
     public Map<GroupId, String> reasons() {
-        return new TreeMap<>(reasons);
+        Map<GroupId, String> all = new TreeMap<>(failures.reasons());
+        all.putAll(reasons);
+        return all;
     }
 
     /** Whether what this node has of the partition is worth nothing: damaged, here or in an earlier run. */
     boolean isWorthless(GroupId id) {
-        return holds(id)
+        return reasons.containsKey(id)
                 || image.get()
                         .partition(id)
                         .map(partition -> partition.rebuilding() == nodeId)

@@ -6,16 +6,14 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /** Compresses and decompresses whole messages sections; the decompressors never write beyond the declared size. */
 final class Codec {
     private static final int ZSTD_LEVEL = 3;
-    private static final LZ4Compressor LZ4 = LZ4Factory.fastestInstance().fastCompressor();
+    private static final LZ4Compressor LZ4 = Lz4Library.FACTORY.fastCompressor();
     // The safe one: it checks every length against the input, which the fast one trusts.
-    private static final LZ4SafeDecompressor UNLZ4 =
-            LZ4Factory.fastestInstance().safeDecompressor();
+    private static final LZ4SafeDecompressor UNLZ4 = Lz4Library.FACTORY.safeDecompressor();
 
     private Codec() {}
 

@@ -1,6 +1,7 @@
 package io.raftmq.meta.runtime;
 
 import io.raftmq.store.CommittedEntry;
+import io.raftmq.store.Corruption;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.Membership;
@@ -79,9 +80,16 @@ final class MetaGroupListener implements GroupListener {
     @Override
     public void onQuarantined(String why) {
         faults.fatal(
-                "running the metadata group: its log or state on this node is damaged. If all other nodes are well, start"
-                        + " this one with an empty data directory: what has a majority without it is copied from them, and"
-                        + " partitions of one or two replicas are lost",
+                "running the metadata group: its log or state on this node is damaged. " + Corruption.ADVICE,
+                new IllegalStateException(why));
+    }
+
+    @Override
+    public void onFailed(String why) {
+        faults.fatal(
+                "running the metadata group: " + why
+                        + ". This points to a bug or to a fault of the environment (Java runtime,"
+                        + " class path, memory, disk space). Keep the data directory, remove the cause, and start the node again",
                 new IllegalStateException(why));
     }
 

@@ -59,7 +59,7 @@ final class Registration {
             throw Bounds.invalid("this data directory's replicas are known at "
                     + current.peer().host() + ":"
                     + current.peer().port() + ", not at " + raft
-                    + ": keep the Raft address, or begin with an empty directory");
+                    + ": set advertised.host and raft.port as they were");
         }
         directories.remove(current);
         directories.add(current);

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -37,7 +38,7 @@ final class RealDisk implements Disk {
 
     /** @param direct whether whole blocks are written past the page cache, where the file system can */
     static RealDisk open(Path directory, boolean direct) throws IOException {
-        Files.createDirectories(directory);
+        Directories.createDurably(directory);
         FileChannel lockFile =
                 FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (!lock(lockFile)) {

@@ -36,6 +36,9 @@ interface GroupContext {
     @Nullable
     Runnable taskAtEmptyEntries();
 
-    /** Takes this replica out of action for good. Returns at once; may be called from any thread, more than once. */
+    /** As {@link #quarantine}, for any failure: it counts as corruption only if {@code cause} proves that. */
+    void fail(String why, @Nullable Throwable cause);
+
+    /** Takes this replica out of action because its data is corrupt; it will be erased. Returns at once; may be called from any thread, more than once. */
     void quarantine(String why, @Nullable Throwable cause);
 }

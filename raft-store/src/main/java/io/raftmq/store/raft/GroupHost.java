@@ -1,7 +1,9 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.Corruption;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.DirectReadStats;
+import io.raftmq.store.Directories;
 import io.raftmq.store.Durations;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
@@ -23,7 +25,6 @@ import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -67,7 +68,7 @@ public final class GroupHost implements AutoCloseable {
     public static GroupHost open(RaftStoreOptions options, EventLoops loops, FaultHandler faults) {
         List<AutoCloseable> opened = new ArrayList<>();
         try {
-            Files.createDirectories(options.directory().resolve("incoming"));
+            Directories.createDurably(options.directory().resolve("incoming"));
             CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
             opened.add(commitLog);
             StateStore state = StateStore.open(
@@ -245,6 +246,7 @@ public final class GroupHost implements AutoCloseable {
     private HostedGroup make(GroupOptions options, GroupListener listener) {
         GroupId id = options.id();
         Runnable onStop = () -> groups.remove(id);
+        boolean corrupt = true;
         Optional<String> damage =
                 StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
         if (damage.isEmpty()) {
@@ -255,13 +257,18 @@ public final class GroupHost implements AutoCloseable {
                 try {
                     return new RunningGroup(resources, options, listener, mark, onStop);
                 } catch (DamagedEntryException | IllegalArgumentException e) {
+                    corrupt = Corruption.caused(e);
                     damage = Optional.of(String.valueOf(e.getMessage()));
                 }
             }
         }
         String why = damage.get();
         LOG.error("{}: this replica is not started: {}", id, why);
-        listener.onQuarantined(why);
+        if (corrupt) {
+            listener.onQuarantined(why);
+        } else {
+            listener.onFailed(why);
+        }
         return new QuarantinedGroup(
                 id,
                 resources.options().self(),

@@ -143,7 +143,7 @@ final class GroupLogStorage implements LogStorage {
             Thread.currentThread().interrupt();
             return 0;
         } catch (RuntimeException e) {
-            group.quarantine("entries could not be appended to the log", e);
+            group.fail("entries could not be appended to the log", e);
             return 0;
         }
     }
@@ -181,7 +181,7 @@ final class GroupLogStorage implements LogStorage {
             action.run();
             return true;
         } catch (RuntimeException e) {
-            group.quarantine("could not " + what, e);
+            group.fail("could not " + what, e);
             return false;
         }
     }

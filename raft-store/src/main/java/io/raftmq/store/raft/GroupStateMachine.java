@@ -143,7 +143,7 @@ final class GroupStateMachine extends StateMachineAdapter {
 
     @Override
     public void onError(RaftException error) {
-        group.quarantine("Raft stopped: " + error.getStatus(), error);
+        group.fail("Raft stopped: " + error.getStatus(), error);
     }
 
     private void replaceState(FetchedSnapshot fetched) {

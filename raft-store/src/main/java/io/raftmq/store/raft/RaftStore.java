@@ -46,7 +46,7 @@ public final class RaftStore implements AutoCloseable {
     /**
      * Starts this node's replica of a group; returns once it runs. If its log is damaged or contradicts its state it
      * does not run: {@link GroupListener#onQuarantined} is called, before this returns, and the group answers all
-     * proposals with failure.
+     * proposals with failure. If it cannot start for another reason, {@link GroupListener#onFailed} is called.
      *
      * @throws IllegalStateException if the group already runs here
      */

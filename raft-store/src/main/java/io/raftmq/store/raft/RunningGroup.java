@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
 import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.store.Corruption;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
@@ -109,7 +110,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.storage = new GroupLogStorage(this, log, reads, history);
         this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
         JournalVotes votes = new JournalVotes(
-                options.id(), host.commitLog().votes(), () -> quarantine("the vote could not be written", null));
+                options.id(), host.commitLog().votes(), () -> fail("the vote could not be written", null));
         this.localWrites = new LocalWrites(host.state(), host.pool());
         this.admission = new Joining(host, options.id(), node, localWrites).admission(options, history);
         this.divergence =
@@ -149,7 +150,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.hungLeader = new HungLeader(this, host, node, nodeOptions, leadership, delivery, listener);
     }
 
-    /** Starts the JRaft node; if it cannot start, this replica is quarantined. */
+    /** Starts the JRaft node; if it cannot start, this replica has failed. */
     void run() {
         JraftPools.register(options.id());
         reads.start();
@@ -157,8 +158,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         try {
             new Rings(steps, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
                     .during(() -> life.begin(this::started));
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            quarantine("Raft could not start", e);
+        } catch (RuntimeException | LinkageError e) {
+            fail("Raft could not start", e);
         }
         if (quarantined.get()) {
             life.end();
@@ -396,7 +397,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
+    public void fail(String why, @Nullable Throwable cause) {
+        takeOutOfAction(why, cause, Corruption.caused(cause));
+    }
+
+    @Override
     public void quarantine(String why, @Nullable Throwable cause) {
+        takeOutOfAction(why, cause, true);
+    }
+
+    private void takeOutOfAction(String why, @Nullable Throwable cause, boolean corrupt) {
         if (stopped.get() || !quarantined.compareAndSet(false, true)) {
             return;
         }
@@ -407,7 +417,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 leadership.ended();
                 listener.onLeaderStop();
             }
-            listener.onQuarantined(reason);
+            if (corrupt) {
+                listener.onQuarantined(reason);
+            } else {
+                listener.onFailed(reason);
+            }
         });
         host.pool().execute(this::end);
     }
@@ -444,7 +458,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (failure instanceof ResumePoint.DivergedException) {
             diverged(String.valueOf(failure.getMessage()));
         } else {
-            quarantine("a committed entry could not be taken in", failure);
+            fail("a committed entry could not be taken in", failure);
         }
     }
 

@@ -1,9 +1,10 @@
 package io.raftmq.store.state;
 
+import io.raftmq.store.Corruption;
+import io.raftmq.store.Directories;
 import io.raftmq.store.FaultHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -55,7 +56,7 @@ final class Database implements AutoCloseable {
     }
 
     static Database open(StateOptions options, FaultHandler faults, Room room, Runnable beforeFlush) {
-        RocksDB.loadLibrary();
+        NativeLibrary.load();
         Cache cache = new LRUCache(options.cacheBytes());
         BloomFilter filter = new BloomFilter(10);
         BackgroundWork work = new BackgroundWork(faults, room, beforeFlush);
@@ -76,18 +77,28 @@ final class Database implements AutoCloseable {
                         .setCacheIndexAndFilterBlocks(true)
                         .setPinL0FilterAndIndexBlocksInCache(true));
         try {
-            Files.createDirectories(options.directory());
+            Directories.createDurably(options.directory());
             ManifestCheck.check(options.directory());
             RocksDB rocks = RocksDB.open(rocksOptions, options.directory().toString());
             return new Database(rocks, List.of(rocksOptions, work, filter, cache), faults, room);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot make or read the state directory " + options.directory(), e);
         } catch (RocksDBException e) {
-            throw new StateException(
-                    "cannot open the state in " + options.directory() + ": is another process using it? "
-                            + e.getMessage(),
-                    e);
+            throw new StateException("cannot open the state in " + options.directory() + ": " + explain(e), e);
         }
+    }
+
+    private static String explain(RocksDBException failure) {
+        String text = String.valueOf(failure.getMessage());
+        boolean locked = text.contains("While lock file") || text.contains("lock hold by current process");
+        return locked ? "is another process using it? " + text : text + corruptionAdvice(failure.getStatus());
+    }
+
+    /** To be appended to a message; empty unless RocksDB found corruption. */
+    private static String corruptionAdvice(@Nullable Status status) {
+        return status != null && status.getCode() == Status.Code.Corruption
+                ? ". RocksDB's files are corrupt. " + Corruption.ADVICE
+                : "";
     }
 
     /** One use of RocksDB that may fail. */
@@ -127,7 +138,7 @@ final class Database implements AutoCloseable {
             if (e.getStatus() != null && Room.isMissing(e.getStatus())) {
                 throw new NoRoom(e);
             }
-            faults.fatal(what + " in RocksDB", e);
+            faults.fatal(what + " in RocksDB" + corruptionAdvice(e.getStatus()), e);
             throw new StateException("RocksDB failed to " + what, e);
         } finally {
             gate.readLock().unlock();
@@ -268,7 +279,8 @@ final class Database implements AutoCloseable {
                 room.missed();
                 return;
             }
-            faults.fatal("RocksDB background work (" + reason + ")", new RocksDBException(error));
+            faults.fatal(
+                    "RocksDB background work (" + reason + ")" + corruptionAdvice(error), new RocksDBException(error));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.store.state;
 
+import io.raftmq.store.Corruption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,8 @@ final class ManifestCheck {
         }
         Path manifest = directory.resolve(NAME.matcher(name).matches() ? name : "");
         if (!Files.isRegularFile(manifest)) {
-            return;
+            throw new StateException(
+                    "the state is damaged: " + current + " names no manifest that exists. " + Corruption.ADVICE);
         }
         try (InputStream in = Files.newInputStream(manifest)) {
             byte[] block = in.readNBytes(BLOCK_BYTES);
@@ -61,9 +63,8 @@ final class ManifestCheck {
             int length = (block[at + LENGTH_AT] & 0xFF) | (block[at + LENGTH_AT + 1] & 0xFF) << 8;
             int kind = block[at + KIND_AT] & 0xFF;
             if (kind > LAST_KIND) {
-                throw new StateException(
-                        "the state is damaged: " + manifest + " has a record of kind " + kind + " at byte "
-                                + (start + at) + ": begin the node anew with an empty directory (docs/OPERATIONS.md)");
+                throw new StateException("the state is damaged: " + manifest + " has a record of kind " + kind
+                        + " at byte " + (start + at) + ". " + Corruption.ADVICE);
             }
             if (kind == NO_KIND) {
                 return;

@@ -31,6 +31,9 @@ final class Applier implements GroupListener {
     private static final byte ENTRY = (byte) 'i';
 
     final List<String> quarantines = new CopyOnWriteArrayList<>();
+    /** Those of {@link #quarantines} that were not reported as corruption. */
+    final List<String> failures = new CopyOnWriteArrayList<>();
+
     final List<Membership> memberships = new CopyOnWriteArrayList<>();
     final AtomicLong delivered = new AtomicLong();
     final AtomicInteger replacements = new AtomicInteger();
@@ -155,6 +158,12 @@ final class Applier implements GroupListener {
     @Override
     public void onStateReplaced() {
         replacements.incrementAndGet();
+    }
+
+    @Override
+    public void onFailed(String why) {
+        failures.add(why);
+        quarantines.add(why);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.raftmq.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.CommitLog;
@@ -91,8 +93,25 @@ class QuarantineTest {
         cluster.propose(GROUP, 1, "poison ");
         Await.until("the quarantine", () -> !leader.applier(GROUP).quarantines.isEmpty());
         assertThat(leader.applier(GROUP).quarantines).singleElement().asString().contains("a bug in replay");
+        assertThat(leader.applier(GROUP).failures).as("a bug is no corruption").hasSize(1);
         assertThat(leader.group(GROUP).isLeader()).isFalse();
         goesOnWithout(leader);
+    }
+
+    @Test
+    void aStartThatRaftRefusesIsNoCorruption() {
+        victim.group(GROUP).stop();
+        Endpoint endpoint = new Endpoint(victim.self.host(), victim.self.port());
+        NodeManager.getInstance().removeAddress(endpoint);
+
+        Applier refused = victim.start(GROUP, cluster.addresses());
+
+        Await.until("the failure", () -> !refused.quarantines.isEmpty());
+        assertThat(refused.failures).singleElement().asString().contains("Raft could not start");
+        victim.group(GROUP).stop();
+        NodeManager.getInstance().addAddress(endpoint);
+        victim.start(GROUP, cluster.addresses());
+        cluster.awaitApplied(GROUP, cluster.propose(GROUP, 1, "after the restart "));
     }
 
     /** The damage would show if they did. */
@@ -119,6 +138,7 @@ class QuarantineTest {
     private void quarantinedAtTheStart(String why) {
         Applier applier = victim.open().start(GROUP, cluster.addresses());
         assertThat(applier.quarantines).singleElement().asString().contains(why);
+        assertThat(applier.failures).isEmpty();
         assertThat(victim.store().stats().quarantined()).isEqualTo(1);
         Ack ack = Cluster.propose(victim, GROUP, "x");
         Await.until("the refusal", () -> ack.index.isCompletedExceptionally());

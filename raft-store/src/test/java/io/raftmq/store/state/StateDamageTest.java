@@ -2,6 +2,7 @@ package io.raftmq.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.StateBatch;
 import java.io.IOException;
@@ -107,6 +108,10 @@ class StateDamageTest {
                     .isEqualTo(contents.get(state.appliedIndex()));
             older += state.appliedIndex() < FLUSHES ? 1 : 0;
         } catch (StateException damage) {
+            assertThat(damage).hasMessageNotContaining("another process");
+            if (String.valueOf(damage.getMessage()).startsWith("cannot open")) {
+                assertThat(damage).hasMessageContaining(Corruption.ADVICE);
+            }
             said++;
         }
     }

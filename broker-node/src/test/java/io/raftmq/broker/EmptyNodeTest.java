@@ -1,0 +1,75 @@
+package io.raftmq.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class EmptyNodeTest {
+    @TempDir
+    Path dir;
+
+    /** An operator who is told that the cluster is new may wipe the last copy so that it forms. */
+    @Test
+    void anEmptyNodeBesideTheLastSurvivorSaysThatTheClusterExists() throws Exception {
+        try (Trio trio = Trio.start(dir, Map.of("shutdown.transfer", "0s"))) {
+            BrokerConfig old = trio.node(1).view().config();
+            String cluster = trio.node(3).view().meta().image().clusterId();
+            trio.stop(1);
+            trio.stop(2);
+            int http = Nodes.freePort();
+            String initial = old.initialNodes().stream()
+                    .map(node -> node.id() + "@" + node.host() + ":" + node.raftPort() + ":" + node.clientPort())
+                    .collect(Collectors.joining(","));
+            BrokerConfig empty = Nodes.config(
+                    1,
+                    dir.resolve("empty"),
+                    Map.of(
+                            "raft.port", Integer.toString(old.raftPort()),
+                            "client.port", Integer.toString(old.clientPort()),
+                            "http.port", Integer.toString(http),
+                            "cluster.initial", initial));
+            ExecutorService starter = Executors.newSingleThreadExecutor();
+            try {
+                var unused = starter.submit(() -> Nodes.start(empty));
+                Nodes.await("the reason", () -> {
+                    String why = whyNotReady(http);
+                    assertThat(why).doesNotContain("is new");
+                    return why.contains(
+                            "the nodes [3] belong to cluster " + cluster + ", which has no metadata leader");
+                });
+            } finally {
+                starter.shutdownNow();
+                assertThat(starter.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+            }
+        }
+    }
+
+    private static String whyNotReady(int port) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + "/health/ready")
+                    .toURL()
+                    .openConnection();
+            assertThat(connection.getResponseCode()).isEqualTo(HttpURLConnection.HTTP_UNAVAILABLE);
+            try (InputStream in = connection.getErrorStream()) {
+                return new String(in.readAllBytes(), UTF_8);
+            }
+        } catch (IOException notListeningYet) {
+            return "";
+        }
+    }
+}

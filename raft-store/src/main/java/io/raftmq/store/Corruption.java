@@ -1,0 +1,25 @@
+package io.raftmq.store;
+
+import org.jspecify.annotations.Nullable;
+
+/** Tells corrupt data from other failures, and words the one piece of advice that may cost data. */
+public final class Corruption {
+    /** Ends every message about a data directory that cannot be used any more. */
+    public static final String ADVICE =
+            "Keep this data directory, and do not restore files from a copy. The node may be"
+                    + " rebuilt from an empty directory only if all other nodes are ready and its partitions have a majority"
+                    + " without it: a cluster of one node, and partitions of one or two replicas, lose their data that way. See"
+                    + " \"A replica in quarantine\" in docs/OPERATIONS.md";
+
+    private Corruption() {}
+
+    /** Whether {@code failure} or one of its causes reports stored bytes that are corrupt or unreadable. */
+    public static boolean caused(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DamagedEntryException) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

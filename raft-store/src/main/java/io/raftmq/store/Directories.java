@@ -1,0 +1,27 @@
+package io.raftmq.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Creates directories that survive a power cut. */
+public final class Directories {
+    private Directories() {}
+
+    /** As {@link Files#createDirectories}, with an fsync of the parent of each directory that it creates. */
+    public static void createDurably(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent == null || Files.isDirectory(directory)) {
+            return;
+        }
+        createDurably(parent);
+        Files.createDirectories(directory);
+        if (Files.isReadable(parent)) { // a directory that may only be written cannot be opened
+            try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+}
