@@ -12,6 +12,7 @@ import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
+import io.raftmq.store.transport.JraftHooks;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +39,10 @@ public final class RaftStore implements AutoCloseable {
      *     port cannot be bound
      * @throws io.raftmq.store.commitlog.UnsupportedFormatException if a newer version wrote the log
      * @throws io.raftmq.store.state.StateException if the state is in use, or a newer version wrote it
+     * @throws IllegalStateException if the class path breaks a hook into JRaft: see {@link JraftHooks}
      */
     public static RaftStore open(RaftStoreOptions options, EventLoops loops, FaultHandler faults) {
+        JraftHooks.verify();
         return new RaftStore(GroupHost.open(options, loops, faults));
     }
 

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
+import io.raftmq.store.transport.liveness.FirableTimers;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import java.util.Collection;
 import java.util.Objects;
@@ -186,6 +187,7 @@ public final class RaftNodeOptions extends NodeOptions {
         PayloadBypass.install(
                 Objects.requireNonNull(replicators), getRaftOptions().getMaxBodySize());
         if (quiet) {
+            FirableTimers.require(node.getNodeId().toString());
             elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, this::showLeader);
         }
     }
