@@ -51,10 +51,13 @@ public record Capabilities(List<FaultKind> possible, Map<String, List<FaultKind>
         return new Capabilities(possible, leftOut);
     }
 
-    /** What the nodes of a cluster need for these kinds. The network can always be spoiled where that is possible. */
+    /**
+     * What the nodes of a cluster need for these kinds. The network can always be spoiled where that is possible, except under
+     * replication faults, whose large copies would all pass through the relays.
+     */
     public static Equipment equipmentFor(Collection<FaultKind> kinds) {
         return new Equipment(
-                Network.available(),
+                Network.available() && kinds.stream().noneMatch(FaultKind::isReplication),
                 kinds.stream().anyMatch(kind -> kind.means() == Means.DISKS || kind.means() == Means.THROTTLE),
                 kinds.stream().anyMatch(kind -> kind.means() == Means.CLOCKS));
     }

@@ -1,6 +1,7 @@
 package io.raftmq.chaos.nemesis;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /** What can be done to a cluster. */
@@ -46,7 +47,27 @@ public enum FaultKind {
     /** A node's wall clock is a day ahead, or behind. */
     CLOCK(Means.CLOCKS, 1, 4_000),
     /** Files of a node that was killed are damaged: a bit flipped, a sector overwritten, an end cut off. */
-    BIT_FLIP(Means.PROCESSES, 1, 500);
+    BIT_FLIP(Means.PROCESSES, 1, 500),
+    /** {@code kill -9} of the leader of a large partition. This and all that follow are {@link #replication} faults. */
+    KILL_LEADER(Means.PROCESSES, 3, 0),
+    /** A node stays down while its replicas miss many MiB, a membership change, or a restart of the others. */
+    NODE_DOWN(Means.PROCESSES, 3, 0),
+    /** A replica that is far behind forms the majority with one that has just restarted. */
+    LAGGING_MAJORITY(Means.PROCESSES, 3, 0),
+    /** A node is gone for good, and is drained and removed. */
+    NODE_LOST(Means.PROCESSES, 4, 0),
+    /** A replica moves away, is erased, and moves back. */
+    MOVE_BACK(Means.PROCESSES, 4, 0),
+    /** The same while another replica is down. */
+    MOVE_BACK_DEGRADED(Means.PROCESSES, 4, 0),
+    /** A voter that missed a membership change is needed for the majority. */
+    STALE_VOTER(Means.PROCESSES, 4, 0),
+    /** A node starts with an empty disk. */
+    DISK_REPLACE(Means.PROCESSES, 3, 0),
+    /** Two running nodes get a bit flipped in sealed segments, in different entries of one partition. */
+    CORRUPT(Means.PROCESSES, 3, 0),
+    /** No write to a leader's disk returns until the others have taken over. */
+    DISK_HANG(Means.DISKS, 3, 0);
 
     private final Means means;
     private final int leastNodes;
@@ -79,6 +100,21 @@ public enum FaultKind {
             case BIT_FLIP, DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW -> true;
             default -> false;
         };
+    }
+
+    /** Whether it takes large logs and is {@link ReplicationNemesis}'s; a run has only such faults, or none. */
+    public boolean isReplication() {
+        return compareTo(KILL_LEADER) >= 0;
+    }
+
+    /** All that are {@link #isReplication}. */
+    public static List<FaultKind> replication() {
+        return Arrays.stream(values()).filter(FaultKind::isReplication).toList();
+    }
+
+    /** All others. */
+    public static List<FaultKind> basic() {
+        return Arrays.stream(values()).filter(kind -> !kind.isReplication()).toList();
     }
 
     /** As users write it: {@code kill-all}. */

@@ -78,7 +78,7 @@ public final class Nemesis {
         Hand processes = new ProcessHand(cluster, operator);
         Hand power = new PowerHand(cluster);
         Hand disk = new DiskHand(cluster);
-        for (FaultKind kind : FaultKind.values()) {
+        for (FaultKind kind : FaultKind.basic()) {
             switch (kind) {
                 case KILL, KILL_MAJORITY, KILL_ALL, PAUSE, PAUSE_LEADER, ROLLING_RESTART -> hands.put(kind, processes);
                 case TRANSFER, MOVE -> hands.put(kind, new AdminHand(operator));
@@ -90,6 +90,7 @@ public final class Nemesis {
                 case DISK_STALL, DISK_SLOW -> hands.put(kind, disk);
                 case CLOCK -> hands.put(kind, new ClockHand(cluster, operator));
                 case BIT_FLIP -> hands.put(kind, new DamageHand(cluster, operator));
+                default -> throw new IllegalStateException("nothing injects " + kind.text());
             }
         }
         return hands;

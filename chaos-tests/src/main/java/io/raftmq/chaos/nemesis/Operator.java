@@ -1,5 +1,6 @@
 package io.raftmq.chaos.nemesis;
 
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
@@ -84,6 +85,21 @@ final class Operator {
     /** Whether the move was accepted. */
     boolean move(TopicPartition where, List<Integer> replicas) {
         return accepted(() -> client.admin().movePartition(where, replicas));
+    }
+
+    /** Whether it was accepted that the node's replicas move elsewhere. */
+    boolean drain(int node) {
+        return accepted(() -> client.admin().drainNode(node));
+    }
+
+    /** Whether the node is out of the cluster, by this request or an earlier one whose answer was lost. */
+    boolean remove(int node) {
+        try {
+            client.admin().removeNode(node);
+            return true;
+        } catch (RaftMqException refused) {
+            return refused.code() == FailureCode.UNKNOWN_NODE;
+        }
     }
 
     /** Whether the partition is where it was to be, and nothing is under way. */

@@ -73,7 +73,9 @@ final class Chart {
             case PAUSE, PAUSE_LEADER -> "pause";
             case ISOLATE, VANISH, ONE_WAY, BRIDGE, SLOW -> "net";
             case DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW, BIT_FLIP, CLOCK -> "machine";
-            case TRANSFER, MOVE -> "operator";
+            case TRANSFER, MOVE, MOVE_BACK, MOVE_BACK_DEGRADED, STALE_VOTER -> "operator";
+            case KILL_LEADER, NODE_DOWN, LAGGING_MAJORITY, NODE_LOST -> "kill";
+            case DISK_REPLACE, CORRUPT, DISK_HANG -> "machine";
         };
     }
 

@@ -15,12 +15,12 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -56,17 +56,19 @@ public final class Chaos implements Callable<Integer> {
                     "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge, slow, transfer,"
                             + " rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error, disk-stall, disk-slow, clock,"
                             + " bit-flip;"
-                            + " one named twice comes twice as often; default: all that this machine lets a test do")
+                            + " one named twice comes twice as often; default: all of these that this machine lets a test do."
+                            + " Or, on large logs: kill-leader, node-down, lagging-majority, node-lost, move-back,"
+                            + " move-back-degraded, stale-voter, disk-replace, corrupt, disk-hang; 'replication' is all of these")
     private List<String> faults =
-            Arrays.stream(FaultKind.values()).map(FaultKind::text).toList();
+            FaultKind.basic().stream().map(FaultKind::text).toList();
 
     @Option(
             names = "--workload",
             split = ",",
             paramLabel = "KIND",
-            description = "log, group, stream, transaction, timer, lane, retry, claim, metadata; default: all")
-    private List<String> workload =
-            Arrays.stream(WorkloadKind.values()).map(WorkloadKind::text).toList();
+            description =
+                    "log, group, stream, transaction, timer, lane, retry, claim, metadata; default: all, and with replication faults log and group")
+    private @Nullable List<String> workload;
 
     @Option(names = "--nodes", paramLabel = "N", description = "3 to 9; default 3. Moves of partitions take 4")
     private int nodes = 3;
@@ -125,9 +127,11 @@ public final class Chaos implements Callable<Integer> {
                     + ": a round's history is kept in memory");
         }
         long first = seed != null ? seed : ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        List<WorkloadKind> workloads = workload.stream().map(WorkloadKind::of).toList();
+        List<FaultKind> asked = askedFaults();
+        List<WorkloadKind> workloads = workloads(asked);
+        RoundPlan.requireCompatible(asked, workloads);
         Path directory = Files.createTempDirectory("raftmq-chaos-");
-        List<FaultKind> kinds = kinds(directory);
+        List<FaultKind> kinds = kinds(asked, directory);
         SoakReport told =
                 SoakReport.goOn(report != null ? report : directory.resolve("report"), new SoakIdentity(first, nodes));
         ClassArchive.make(directory.resolve("classes"));
@@ -152,9 +156,24 @@ public final class Chaos implements Callable<Integer> {
         return told.totals().clean() ? 0 : 1;
     }
 
+    private List<FaultKind> askedFaults() {
+        return faults.stream()
+                .flatMap(text ->
+                        text.equals("replication") ? FaultKind.replication().stream() : Stream.of(FaultKind.of(text)))
+                .toList();
+    }
+
+    private List<WorkloadKind> workloads(List<FaultKind> asked) {
+        if (workload != null) {
+            return workload.stream().map(WorkloadKind::of).toList();
+        }
+        return asked.stream().anyMatch(FaultKind::isReplication)
+                ? List.of(WorkloadKind.LOG, WorkloadKind.GROUP)
+                : List.of(WorkloadKind.values());
+    }
+
     /** What was asked for and can be done here; what cannot is said. */
-    private List<FaultKind> kinds(Path directory) {
-        List<FaultKind> asked = faults.stream().map(FaultKind::of).toList();
+    private List<FaultKind> kinds(List<FaultKind> asked, Path directory) {
         Capabilities capabilities = Capabilities.probe(asked, nodes, directory.resolve("probe"));
         capabilities
                 .leftOut()

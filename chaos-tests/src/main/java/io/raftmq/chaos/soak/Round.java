@@ -13,6 +13,7 @@ import io.raftmq.chaos.nemesis.FaultKind;
 import io.raftmq.chaos.nemesis.Nemesis;
 import io.raftmq.chaos.nemesis.Schedule;
 import io.raftmq.chaos.nemesis.Strike;
+import io.raftmq.chaos.workload.BulkWorkload;
 import io.raftmq.chaos.workload.Site;
 import io.raftmq.chaos.workload.Workload;
 import io.raftmq.client.RaftMqClient;
@@ -20,6 +21,7 @@ import io.raftmq.client.RaftMqException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +60,14 @@ public final class Round {
      * are refused then.
      */
     public static Map<String, String> settings(Collection<FaultKind> faults) {
-        return Map.of(
+        Map<String, String> settings = new HashMap<>(Map.of(
                 "partition.rebuild-after", faults.stream().anyMatch(FaultKind::mayDamage) ? "10s" : "7d",
                 "disk.trim.percent", "100",
-                "disk.refuse.percent", "100");
+                "disk.refuse.percent", "100"));
+        if (faults.stream().anyMatch(FaultKind::isReplication)) {
+            settings.putAll(ReplicationStrikes.SETTINGS);
+        }
+        return settings;
     }
 
     /**
@@ -80,12 +86,7 @@ public final class Round {
         Site site = new Site(cluster.bootstrap(), name, plan.seed(), epoch, plan.pace(), MAX_EVENTS, clocksDiffer);
         try (RaftMqClient operator = RaftMqClient.connect(cluster.bootstrap())) {
             plan.workloads().forEach(kind -> workloads.add(kind.at(site)));
-            workloads.forEach(Workload::start);
-            List<Blow> blows = strike(operator);
-            progress.accept("the cluster is left alone; waiting for everything to come to rest");
-            settle();
-            awaitWhole();
-            RoundReport report = judge(blows);
+            RoundReport report = plan.isReplication() ? runReplication(site, operator) : runBasic(operator);
             if (report.clean()) {
                 deleteTopics(operator);
             }
@@ -93,6 +94,39 @@ public final class Round {
         } finally {
             workloads.forEach(Workload::close);
         }
+    }
+
+    private RoundReport runBasic(RaftMqClient operator) {
+        workloads.forEach(Workload::start);
+        List<Blow> blows = strike(operator);
+        comeToRest();
+        return judge(blows, new Findings());
+    }
+
+    private RoundReport runReplication(Site site, RaftMqClient operator) {
+        BulkWorkload bulk = new BulkWorkload(site);
+        workloads.add(0, bulk);
+        workloads.forEach(Workload::start);
+        progress.accept("the large logs are loaded");
+        try (ReplicationStrikes strikes = new ReplicationStrikes(cluster, operator, bulk, workloads, faults)) {
+            try {
+                awaitTraffic();
+                strikes.run(plan, progress);
+                awaitTraffic();
+            } catch (ClusterException e) {
+                notWhole(e);
+            }
+            comeToRest();
+            Findings findings = strikes.judge();
+            progress.accept("liveness and replicas: " + findings);
+            return judge(strikes.blows(), findings);
+        }
+    }
+
+    private void comeToRest() {
+        progress.accept("the cluster is left alone; waiting for everything to come to rest");
+        settle();
+        awaitWhole();
     }
 
     private List<Blow> strike(RaftMqClient operator) {
@@ -186,10 +220,20 @@ public final class Round {
         }
     }
 
-    private RoundReport judge(List<Blow> blows) {
+    /** A partition that cannot be read in the end is a finding, and must not cost the report of the round. */
+    private Findings judge(Workload workload) {
+        try {
+            return workload.judge();
+        } catch (RaftMqException | IllegalStateException e) {
+            String what = workload.name() + " cannot be read to its end: " + e;
+            return RestChecker.check(List.of(new Restless(faults.now(), what)));
+        }
+    }
+
+    private RoundReport judge(List<Blow> blows, Findings ofCluster) {
         Map<String, Trace> traces = new LinkedHashMap<>();
         for (Workload workload : workloads) {
-            Findings findings = workload.judge();
+            Findings findings = judge(workload);
             traces.put(
                     workload.name(),
                     new Trace(workload.acked(), workload.history().events(), findings));
@@ -197,7 +241,8 @@ public final class Round {
         }
         Map<String, List<Event>> histories = new LinkedHashMap<>();
         traces.forEach((name, trace) -> histories.put(name, trace.history()));
-        traces.put("cluster", new Trace(0, faults.events(), RestChecker.check(faults.events())));
+        ofCluster.addAll(RestChecker.check(faults.events()));
+        traces.put("cluster", new Trace(0, faults.events(), ofCluster));
         List<StrikeReport> strikes = Aftermath.of(blows, histories);
         return new RoundReport(plan, strikes, traces, System.nanoTime() - epoch);
     }

@@ -25,6 +25,26 @@ public record RoundPlan(
     public RoundPlan {
         faults = List.copyOf(faults);
         workloads = List.copyOf(workloads);
+        requireCompatible(faults, workloads);
+    }
+
+    /** Throws an {@link IllegalArgumentException} for combinations under which a correct cluster may lose data. */
+    public static void requireCompatible(List<FaultKind> faults, List<WorkloadKind> workloads) {
+        if (faults.stream().noneMatch(FaultKind::isReplication)) {
+            return;
+        }
+        if (!faults.stream().allMatch(FaultKind::isReplication)) {
+            throw new IllegalArgumentException("replication faults do not mix with the others; run them separately");
+        }
+        if (workloads.contains(WorkloadKind.METADATA)) {
+            throw new IllegalArgumentException(
+                    "the metadata workload has topics of one replica, which replication faults destroy; leave it out");
+        }
+    }
+
+    /** Whether its faults are replication faults, which bring a workload of large logs with them. */
+    public boolean isReplication() {
+        return faults.stream().anyMatch(FaultKind::isReplication);
     }
 
     /** The same for another round of the run that this is the first of: with a seed of its own, and within what is left. */

@@ -26,7 +26,7 @@ class CapabilitiesTest {
 
     @Test
     void whatIsLeftOutIsNamedWithItsReason() {
-        Capabilities some = Capabilities.of(List.of(FaultKind.values()), 3, missing(Means.DISKS, Means.CLOCKS));
+        Capabilities some = Capabilities.of(FaultKind.basic(), 3, missing(Means.DISKS, Means.CLOCKS));
         assertThat(some.leftOut())
                 .containsEntry("with 3 nodes", List.of(FaultKind.MOVE))
                 .containsEntry("no CLOCKS", List.of(FaultKind.CLOCK))

@@ -20,6 +20,8 @@ class ChaosTest {
             value = {
                 "--faults kill,quake | no fault is called 'quake'",
                 "--workload log,poetry | no workload is called 'poetry'",
+                "--faults replication,kill | replication faults do not mix",
+                "--faults corrupt --workload metadata | the metadata workload has topics of one replica",
                 "--nodes 2 | --nodes is 3 to 9, not 2",
                 "--round-minutes 600 | --pace times --round-minutes is at most",
             })

@@ -73,8 +73,7 @@ record SharedSchedule(
         assertThat(totals.clean()).as(story).isTrue();
         assertThat(totals.met().keySet())
                 .as(story)
-                .containsExactlyInAnyOrderElementsOf(
-                        workloads.stream().map(WorkloadKind::text).toList());
+                .containsAll(workloads.stream().map(WorkloadKind::text).toList());
         assertThat(totals.kinds().keySet()).as(story).isEqualTo(EnumSet.copyOf(can.possible()));
         assertThat(totals.faults()).as(story).isGreaterThanOrEqualTo(Math.min(faults, least));
         if (turn.contains(FaultKind.PAUSE_LEADER) && workloads.contains(WorkloadKind.LOG)) {
