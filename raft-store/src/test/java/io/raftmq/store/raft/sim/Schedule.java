@@ -1,0 +1,115 @@
+package io.raftmq.store.raft.sim;
+
+import static io.raftmq.store.raft.sim.Topology.nodes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Directed histories, made of the steps of the random ones and judged by the same invariants. Each begins with a group on A, B
+ * and C, and ends with all nodes well.
+ */
+enum Schedule {
+    /** C is part way through its copy, in the configuration that B last saw. Together they must elect nobody. */
+    ERASED_REPLICA_RETURNS {
+        @Override
+        void play(Cluster cluster, History history) {
+            long early = history.ledger.lastIndex();
+            cluster.kill(nodes("B"));
+            moveAndErase(history, 'C', 'D');
+            history.send(10);
+            history.stall('C', early);
+            history.addLearner('C');
+            history.awaitApplied('C', early);
+            cluster.kill(nodes("ACD"));
+            cluster.start(nodes("BC"));
+            history.resume();
+            history.awaitFailedPreVotes(6);
+        }
+    },
+    /** The restarted leader can commit nothing before C has taken several times its log cache. */
+    SECOND_MEMBER_FAR_BEHIND {
+        @Override
+        void play(Cluster cluster, History history) {
+            cluster.kill(nodes("C"));
+            history.sendBulk(6 * Node.LOG_CACHE_BYTES >> 20);
+            cluster.kill(nodes("AB"));
+            cluster.start(nodes("AC"));
+        }
+    },
+    /** Only D can win, and it needs the vote of B, which has never heard of it. */
+    VOTER_MISSED_A_CHANGE {
+        @Override
+        void play(Cluster cluster, History history) {
+            cluster.kill(nodes("B"));
+            moveAndErase(history, 'C', 'D');
+            history.send(5);
+            cluster.kill(nodes("A"));
+            cluster.start(nodes("B"));
+        }
+    },
+    MAJORITY_FORGETS {
+        @Override
+        void play(Cluster cluster, History history) {
+            while (cluster.coverage.of(Coverage.Event.MAJORITY_FORGETS) == 0) {
+                history.majorityForgets(20);
+            }
+        }
+    },
+    /** A and C are the last majority, and whichever leads meets a corrupt entry while it fills D. */
+    LEADER_MEETS_CORRUPTION {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.corrupt('A');
+            history.corrupt('C');
+            history.sendBulk((Node.SEGMENT_BYTES >> 20) + 1);
+            long last = history.ledger.lastIndex();
+            for (char node : nodes("AC")) {
+                history.awaitApplied(node, last);
+                cluster.restart(node);
+                history.resume();
+            }
+            assertThat(cluster.coverage.of(Coverage.Event.CORRUPT_ENTRY))
+                    .as("corrupt entries")
+                    .isEqualTo(2);
+            cluster.kill(nodes("B"));
+            history.resume();
+            while (history.learners().isEmpty()) {
+                history.addLearner('D');
+            }
+            history.awaitApplied('D', last);
+        }
+    };
+
+    private static final long GENEROUS_MILLIS = 60_000;
+
+    abstract void play(Cluster cluster, History history);
+
+    /**
+     * Throws an {@link AssertionError} that names the invariant and the steps, if one is violated.
+     *
+     * @param boundMillis how long a live majority may take to commit after the schedule's last fault
+     */
+    void run(long boundMillis) {
+        try (Cluster cluster = new Cluster(new Coverage())) {
+            History history = cluster.newHistory(GENEROUS_MILLIS);
+            try {
+                history.create(nodes("ABC"), 'A', true);
+                long created = history.ledger.lastIndex();
+                history.voters().forEach(node -> history.awaitApplied(node, created));
+                play(cluster, history);
+                history.resumeWithin(boundMillis);
+                cluster.heal();
+                history.finish();
+            } catch (AssertionError e) {
+                throw new AssertionError(e.getMessage() + "\nschedule " + this + ", " + history.describe(), e);
+            }
+        }
+    }
+
+    /** A change of leader can make a step fail, as it can in the broker, which then takes it again. */
+    private static void moveAndErase(History history, char from, char to) {
+        while (history.holders().contains(from)) {
+            history.move(from, to);
+            history.erase(from);
+        }
+    }
+}
