@@ -64,6 +64,43 @@ groups:
             A replica that differs from a majority is quarantined and rebuilt; without a majority nothing is changed. Search the
             nodes' logs for "state mismatch". See docs/operations/state-check.md.
 
+      - alert: RaftmqCorruptionNotRepaired
+        expr: raftmq_entries_unrepairable > 0 or raftmq_scrub_corrupt_files > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} has corrupt data that it cannot repair
+          description: >-
+            /health/ready of the node names it and says why. Bring back any node that is down, and replace no disk
+            meanwhile. See docs/operations/scrub.md.
+
+      - alert: RaftmqDamagedReads
+        expr: increase(raftmq_damaged_reads_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Consumers were refused corrupt messages by {{ $labels.instance }}
+          description: >-
+            No other replica supplied a good copy in time. /health/ready of the node names the entries that are still corrupt.
+            See docs/operations/scrub.md.
+
+      - alert: RaftmqEntriesRepaired
+        expr: increase(raftmq_entries_repaired_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance }} corrupted log entries, which were repaired from other replicas
+          description: >-
+            Nothing was lost. Check the disk's health, and run `raftmq node scrub`. See docs/operations/scrub.md.
+
+      - alert: RaftmqScrubOverdue
+        expr: raftmq_scrub_age_seconds > 7 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has not finished a scrub pass for a week
+          description: >-
+            Corruption may be going unseen. Raise scrub.rate if the node holds more than it reads in that time, and look for
+            "scrub" in its log. See docs/operations/scrub.md.
+
       # Between disk.trim.percent (85) and disk.refuse.percent (92): who changes those changes this.
       - alert: RaftmqDiskNearlyFull
         expr: raftmq_disk_used_percent > 88

@@ -228,6 +228,10 @@ public final class BrokerNode implements AutoCloseable {
             store.stateChecks().start(config.limits().stateCheckInterval());
         }
         access.serve(meta);
+        if (config.storage().scrubInterval().toMillis() > 0) {
+            store.scrubber()
+                    .schedule(config.storage().scrubInterval(), config.storage().scrubRate());
+        }
         dispatcher.serve(Handlers.serving(
                 config,
                 directory::identity,
@@ -237,6 +241,8 @@ public final class BrokerNode implements AutoCloseable {
                 images,
                 links,
                 partitions,
+                quarantine,
+                store.scrubber(),
                 counters,
                 quotas,
                 disk::admits,

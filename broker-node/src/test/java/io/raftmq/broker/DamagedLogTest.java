@@ -50,6 +50,10 @@ class DamagedLogTest {
             assertThat(SingleNode.bodies(node.fetch(uid, 39, 1))).containsExactly(body);
             assertThat(node.produce(uid, body)).isEqualTo(40);
             assertThat(get(node, "/metrics")).containsPattern("(?m)^raftmq_damaged_reads_total 1\\.0$");
+            Nodes.await("the entry is named", () -> get(node, "/health/ready").contains("corrupt"));
+            assertThat(get(node, "/health/ready"))
+                    .containsPattern("(?m)^corrupt g" + uid + "-0: entry \\d+ of topic t .*the only replica$");
+            assertThat(get(node, "/metrics")).containsPattern("(?m)^raftmq_entries_unrepairable 1\\.0$");
         }
     }
 
@@ -74,8 +78,10 @@ class DamagedLogTest {
             assertThat(SingleNode.bodies(node.fetch(sound, 0, 0))).hasSize(3);
             assertThat(node.produce(sound, marked)).isEqualTo(3);
             assertThat(node.node.view().host().quarantined()).containsOnlyKeys(new GroupId(damaged, 0));
-            assertThat(SingleNode.code(node.fetch(damaged, 0, 0))).isIn(ErrorCode.NOT_LEADER, ErrorCode.DAMAGED_DATA);
-            assertThat(SingleNode.code(node.send(damaged, marked))).isIn(ErrorCode.NOT_LEADER, ErrorCode.DAMAGED_DATA);
+            WireProbe.Reply refusal = node.fetch(damaged, 0, 0);
+            assertThat(SingleNode.code(refusal)).isEqualTo(ErrorCode.DAMAGED_DATA);
+            assertThat(refusal.failure().getMessage()).contains("partition 0 of topic damaged");
+            assertThat(SingleNode.code(node.send(damaged, marked))).isEqualTo(ErrorCode.DAMAGED_DATA);
             assertThat(get(node, "/status")).contains("\"quarantined\":[{\"group\":\"" + new GroupId(damaged, 0));
             assertThat(get(node, "/metrics")).containsPattern("(?m)^raftmq_partitions_quarantined 1\\.0$");
         }

@@ -240,6 +240,21 @@ public interface Admin {
     /** Takes a drained node out of the cluster. */
     void removeNode(int nodeId);
 
+    /**
+     * Has a node verify all its files now, and repair what it can from the other replicas. Returns at once; if a requested pass is
+     * running already, that one goes on at the new rate.
+     *
+     * @param bytesPerSecond 0 for the node's {@code scrub.rate}
+     */
+    default ScrubStatus startScrub(int nodeId, long bytesPerSecond) {
+        throw new UnsupportedOperationException("this Admin cannot scrub");
+    }
+
+    /** The last pass that {@link #startScrub} began on a node; empty if there was none since the node started. */
+    default Optional<ScrubStatus> scrubStatus(int nodeId) {
+        throw new UnsupportedOperationException("this Admin cannot scrub");
+    }
+
     /** Begins to move a partition to the given nodes; it goes on in the background. */
     void movePartition(TopicPartition partition, List<Integer> nodeIds);
 

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>{@code /health/live}: 200 while the process runs
- *   <li>{@code /health/ready}: 200 when the node serves, else 503 and the reasons, one a line; quarantined replicas too
+ *   <li>{@code /health/ready}: 200 when the node serves, else 503 and the reasons, one a line; quarantined replicas
+ *       and unrepaired corruption too
  *   <li>{@code /metrics}: for Prometheus
  *   <li>{@code /status}: JSON, see {@link StatusJson}
  * </ul>
@@ -135,6 +136,8 @@ public final class AdminServer implements AutoCloseable {
                     .forEach(id -> lines.append("\nnot erased ")
                             .append(id)
                             .append(": this copy has committed entries that the partition's leader lacks"));
+            CorruptionLines.of(shown.store().scrubber(), shown.meta().image())
+                    .forEach(line -> lines.append('\n').append(line));
         }
         return new Page(status, PLAIN, lines.append('\n').toString());
     }

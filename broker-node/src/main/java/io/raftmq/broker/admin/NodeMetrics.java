@@ -144,6 +144,7 @@ final class NodeMetrics implements AutoCloseable {
                 node,
                 n -> n.counters().heldBackSeconds());
         DirectReadMetrics.register(registry, node);
+        ScrubMetrics.register(registry, node.store().scrubber());
         MachineMetrics.register(registry, node);
         StateCheckMetrics.register(registry, node);
         ClaimMetrics.register(registry, node.counters().claims());

@@ -72,11 +72,26 @@ public record BrokerConfig(
 
     /** The CommitLog and its disk. Sizes in bytes, -1 = without limit; percent of the file system in use. */
     public record Storage(
-            long segmentBytes, long maxBytes, long spareBytes, boolean direct, int trimPercent, int refusePercent) {
+            long segmentBytes,
+            long maxBytes,
+            long spareBytes,
+            boolean direct,
+            int trimPercent,
+            int refusePercent,
+            Duration scrubInterval,
+            long scrubRate) {
+        /** Bytes a second. */
+        public static final long LEAST_SCRUB_RATE = 64 << 10;
         /** Segments that sends leave free: freeing space needs space. */
         public static final int RESERVED_SEGMENTS = 2;
         /** A log of fewer segments takes nothing: one is written, one is made ready. */
         static final int LEAST_SEGMENTS = RESERVED_SEGMENTS + 2;
+
+        /** With the default scrub. */
+        public Storage(
+                long segmentBytes, long maxBytes, long spareBytes, boolean direct, int trimPercent, int refusePercent) {
+            this(segmentBytes, maxBytes, spareBytes, direct, trimPercent, refusePercent, Duration.ofDays(1), 8 << 20);
+        }
     }
 
     /** What a topic gets that is created without values of its own; -1 = without limit. */
@@ -202,7 +217,9 @@ public record BrokerConfig(
                         values.number(Setting.LOG_SPARE_BYTES),
                         values.flag(Setting.LOG_DIRECT),
                         values.integer(Setting.DISK_TRIM_PERCENT),
-                        values.integer(Setting.DISK_REFUSE_PERCENT)),
+                        values.integer(Setting.DISK_REFUSE_PERCENT),
+                        Duration.ofMillis(values.number(Setting.SCRUB_INTERVAL)),
+                        values.number(Setting.SCRUB_RATE)),
                 new TopicDefaults(
                         values.number(Setting.TOPIC_RETENTION_TIME),
                         values.number(Setting.TOPIC_RETENTION_BYTES),

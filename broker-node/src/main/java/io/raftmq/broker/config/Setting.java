@@ -154,6 +154,20 @@ public enum Setting {
             "true",
             "Whether the CommitLog is written past the page cache (O_DIRECT), and a backlog read past it"
                     + " unless many want it, where the file system can."),
+    SCRUB_INTERVAL(
+            "scrub.interval",
+            ValueKind.DURATION,
+            "24h",
+            0,
+            31_536_000_000L,
+            "How long after a full check of this node's files the next one begins. 0: only on request (node scrub)."),
+    SCRUB_RATE(
+            "scrub.rate",
+            ValueKind.SIZE,
+            "8MiB",
+            BrokerConfig.Storage.LEAST_SCRUB_RATE,
+            Long.MAX_VALUE,
+            "Bytes a second that a check of this node's files reads at most."),
     DISK_TRIM_PERCENT(
             "disk.trim.percent",
             ValueKind.INTEGER,

@@ -86,6 +86,7 @@ final class ApiRules {
                 ApiKey.MOVE_PARTITION,
                 ApiKey.DRAIN_NODE,
                 ApiKey.REMOVE_NODE,
+                ApiKey.SCRUB,
                 ApiKey.TRANSFER_LEADER,
                 ApiKey.PREFER_LEADER,
                 ApiKey.ALTER_CLUSTER,

@@ -14,10 +14,12 @@ import io.raftmq.broker.quota.ProcessorLoad;
 import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.runtime.BrokerCounters;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Quarantine;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.raft.Scrubber;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -49,6 +51,8 @@ public final class Handlers {
             ImageWaits images,
             PeerLinks links,
             Partitions partitions,
+            Quarantine quarantine,
+            Scrubber scrubber,
             BrokerCounters counters,
             Quotas quotas,
             IntPredicate diskAdmits,
@@ -66,9 +70,10 @@ public final class Handlers {
                 ApiKey.TRANSFER_LEADER,
                 new TransferLeaderHandler(
                         partitions, meta::image, gateway, links, config.limits().requestTimeout()));
+        table.put(ApiKey.SCRUB, new ScrubHandler(config, scrubber, meta::image, links));
         CompiledFilters filters = new CompiledFilters();
         GroupFilters groupFilters = new GroupFilters(filters, meta::image);
-        PartitionLookup lookup = new PartitionLookup(partitions, meta::image);
+        PartitionLookup lookup = new PartitionLookup(partitions, quarantine, meta::image);
         CatchUpPace pace =
                 new CatchUpPace(config.limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), monotonicNanos);
         FlowControl flow =

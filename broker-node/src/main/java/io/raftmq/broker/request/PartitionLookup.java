@@ -4,6 +4,7 @@ import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Quarantine;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.proto.LeaderHint;
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the partition that a request names, or answers why it is not served here. */
 final class PartitionLookup {
+    private static final int RETRY_DAMAGED_MS = 1_000;
+
     private final Partitions hosted;
+    private final Quarantine quarantine;
     private final Supplier<MetadataImage> image;
 
-    PartitionLookup(Partitions hosted, Supplier<MetadataImage> image) {
+    PartitionLookup(Partitions hosted, Quarantine quarantine, Supplier<MetadataImage> image) {
+        this.quarantine = quarantine;
         this.hosted = hosted;
         this.image = image;
     }
@@ -58,7 +63,7 @@ final class PartitionLookup {
         PartitionRuntime runtime = hosted.get(id);
         MetadataImage now = image.get();
         // A replica may outlive its topic for a while.
-        if (runtime == null || now.wasDeleted(topicUid)) {
+        if (runtime == null || now.wasDeleted(topicUid) || quarantine.isDamaged(id)) {
             refuse(call, now, id);
             return null;
         }
@@ -77,7 +82,7 @@ final class PartitionLookup {
         return find(call, topicUid, partition);
     }
 
-    private static void refuse(Call call, MetadataImage image, GroupId id) {
+    private void refuse(Call call, MetadataImage image, GroupId id) {
         Topic topic = image.topic(id.topicUid()).orElse(null);
         if (topic == null) {
             call.fail(ErrorCode.UNKNOWN_TOPIC, "no topic has uid " + id.topicUid() + "; it may have been deleted");
@@ -91,10 +96,22 @@ final class PartitionLookup {
                             + id.partition());
             return;
         }
+        boolean quarantined = quarantine.isDamaged(id);
+        String name = "partition " + id.partition() + " of topic " + topic.name();
+        if (quarantined && quarantine.isOnlyReplica(partition)) {
+            call.fail(Failures.of(
+                    ErrorCode.DAMAGED_DATA,
+                    "the only replica of " + name + " is damaged and quarantined; the node's /health/ready says why",
+                    RETRY_DAMAGED_MS));
+            return;
+        }
+        String why = quarantined
+                ? "this node's replica of " + name + " is quarantined"
+                : "this node has no replica of partition " + id;
         LeaderHint hint = image.node(partition.leader())
                 .map(node -> hint(node, partition.term()))
                 .orElse(null);
-        call.fail(Failures.notLeader(ErrorCode.NOT_LEADER, "this node has no replica of partition " + id, hint, false));
+        call.fail(Failures.notLeader(ErrorCode.NOT_LEADER, why, hint, false));
     }
 
     private static LeaderHint hint(Node node, long term) {

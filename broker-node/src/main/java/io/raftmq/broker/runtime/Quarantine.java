@@ -48,6 +48,16 @@ public final class Quarantine {
         return reasons.containsKey(id) || failures.holds(id);
     }
 
+    /** Whether this node's replica of the partition is quarantined for damage. */
+    public boolean isDamaged(GroupId id) {
+        return reasons.containsKey(id);
+    }
+
+    /** Whether no other node has a replica of the partition. */
+    public boolean isOnlyReplica(Partition partition) {
+        return partition.replicas().stream().allMatch(replica -> replica.node() == nodeId);
+    }
+
     /** Each replica's reason, as of this run of the process. */
     public Map<GroupId, String> reasons() {
         Map<GroupId, String> all = new TreeMap<>(failures.reasons());

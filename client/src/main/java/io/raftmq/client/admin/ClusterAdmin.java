@@ -16,6 +16,7 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.Quota;
+import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
@@ -48,6 +49,7 @@ public final class ClusterAdmin implements Admin {
     private final MetadataCalls metadata;
     private final TopicCalls topics;
     private final NodeCalls nodes;
+    private final ScrubCalls scrubs;
     private final GroupCalls groups;
     private final OffsetResets resets;
     private final GroupCopies copies;
@@ -62,6 +64,7 @@ public final class ClusterAdmin implements Admin {
         this.metadata = new MetadataCalls(cluster, patience);
         this.topics = new TopicCalls(metadata);
         this.nodes = new NodeCalls(metadata);
+        this.scrubs = new ScrubCalls(metadata);
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
         this.resets = new OffsetResets(topics, groups, leaders, patience);
         this.copies = new GroupCopies(groups, topics, metadata, leaders, patience);
@@ -120,6 +123,16 @@ public final class ClusterAdmin implements Admin {
     @Override
     public void removeNode(int nodeId) {
         nodes.remove(nodeId);
+    }
+
+    @Override
+    public ScrubStatus startScrub(int nodeId, long bytesPerSecond) {
+        return scrubs.start(nodeId, bytesPerSecond);
+    }
+
+    @Override
+    public Optional<ScrubStatus> scrubStatus(int nodeId) {
+        return scrubs.status(nodeId);
     }
 
     @Override

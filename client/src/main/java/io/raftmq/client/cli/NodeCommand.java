@@ -1,15 +1,23 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqClient;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Nodes that leave. */
+/** Nodes that leave, and the check of a node's files. */
 @Command(
         name = "node",
-        description = "Empties nodes and takes them out of the cluster.",
-        footer = {"", "Examples:", "  raftmq node drain 4", "  raftmq node remove 4"})
+        description = "Empties nodes and takes them out of the cluster; checks their files.",
+        footer = {
+            "",
+            "Examples:",
+            "  raftmq node drain 4",
+            "  raftmq node remove 4",
+            "  raftmq node scrub --rate 200MiB"
+        })
 final class NodeCommand {
     private final RootCommand root;
 
@@ -33,6 +41,34 @@ final class NodeCommand {
             }
         }
         return ExitCodes.OK;
+    }
+
+    @Command(
+            description = {
+                "Verifies the files of the nodes now, repairs what it can from other replicas, and waits for the result.",
+                "Ends with 1 if something is corrupt and could not be repaired."
+            })
+    int scrub(
+            @Parameters(paramLabel = "NODE", arity = "0..*", description = "Default: all") @Nullable
+                    List<Integer> nodes,
+            @Option(
+                            names = "--rate",
+                            paramLabel = "SIZE",
+                            converter = Units.SizeConverter.class,
+                            description = "Bytes each node reads a second; default its scrub.rate")
+                    long rate)
+            throws InterruptedException {
+        try (RaftMqClient client = root.connect()) {
+            ScrubRun run = new ScrubRun(
+                    nodes != null
+                            ? nodes
+                            : client.admin().describeCluster().nodes().stream()
+                                    .map(node -> node.id())
+                                    .toList());
+            int exit = run.run(client.admin(), rate);
+            root.print(run);
+            return exit;
+        }
     }
 
     @Command(description = "Takes a drained node out of the cluster.")

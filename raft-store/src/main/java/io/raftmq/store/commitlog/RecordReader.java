@@ -26,7 +26,7 @@ final class RecordReader {
 
     /**
      * What was checked are pages in the kernel's cache. Later they may come from the disk again, and damage that only the consumer
-     * finds would never have the replica made anew.
+     * finds would never be repaired.
      */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -1,0 +1,106 @@
+package io.raftmq.client.cli;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.ScrubStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Scrubs some nodes at the same time and waits for all of them. A node that fails does not stop the others. */
+final class ScrubRun implements Shown {
+    private static final long POLL_MILLIS = 500;
+
+    private final Set<Integer> nodes;
+    private final Map<Integer, ScrubStatus> results = new TreeMap<>();
+    private final Map<Integer, String> errors = new TreeMap<>();
+    private int errorExit = ExitCodes.OK;
+
+    ScrubRun(Collection<Integer> nodes) {
+        this.nodes = new TreeSet<>(nodes);
+    }
+
+    /** Returns the exit code. */
+    int run(Admin admin, long bytesPerSecond) throws InterruptedException {
+        for (int node : nodes) {
+            attempt(node, () -> results.put(node, admin.startScrub(node, bytesPerSecond)));
+        }
+        while (!running().isEmpty()) {
+            Thread.sleep(POLL_MILLIS);
+            for (int node : running()) {
+                attempt(
+                        node,
+                        () -> admin.scrubStatus(node)
+                                .ifPresentOrElse(
+                                        status -> results.put(node, status),
+                                        () -> failed(
+                                                node,
+                                                "it restarted during the pass; run the command again",
+                                                ExitCodes.FAILED)));
+            }
+        }
+        return results.values().stream().anyMatch(status -> status.unrepaired() > 0) ? ExitCodes.FAILED : errorExit;
+    }
+
+    private List<Integer> running() {
+        return results.values().stream()
+                .filter(status -> !status.finished())
+                .map(ScrubStatus::nodeId)
+                .toList();
+    }
+
+    private void attempt(int node, Runnable call) {
+        try {
+            call.run();
+        } catch (RaftMqException e) {
+            failed(node, String.valueOf(e.getMessage()), ExitCodes.of(e));
+        }
+    }
+
+    private void failed(int node, String why, int exit) {
+        results.remove(node);
+        errors.put(node, why);
+        errorExit = errorExit == ExitCodes.FAILED ? errorExit : exit;
+    }
+
+    @Override
+    public String text() {
+        List<String> lines = new ArrayList<>();
+        for (ScrubStatus status : results.values()) {
+            lines.add("node " + status.nodeId() + ": " + status.bytesRead() + " bytes read, " + status.entriesRepaired()
+                    + " entries repaired, " + status.unrepaired() + " findings not repaired");
+            status.findings()
+                    .forEach(finding -> lines.add(
+                            (finding.repaired() ? "  repaired: " : "  NOT REPAIRED: ") + finding.description()));
+        }
+        errors.forEach((node, why) -> lines.add("node " + node + ": not scrubbed: " + why));
+        return String.join("\n", lines);
+    }
+
+    @Override
+    public Object json() {
+        return Json.map(
+                "nodes",
+                results.values().stream().map(ScrubRun::json).toList(),
+                "errors",
+                errors.entrySet().stream()
+                        .map(error -> Json.map("node", error.getKey(), "message", error.getValue()))
+                        .toList());
+    }
+
+    private static Object json(ScrubStatus status) {
+        return Json.map(
+                "node", status.nodeId(),
+                "bytesRead", status.bytesRead(),
+                "entriesRepaired", status.entriesRepaired(),
+                "unrepaired", status.unrepaired(),
+                "findings",
+                        status.findings().stream()
+                                .map(each -> Json.map("description", each.description(), "repaired", each.repaired()))
+                                .toList());
+    }
+}
