@@ -1,7 +1,9 @@
 package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
@@ -14,6 +16,7 @@ import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.wire.proto.PartitionInfo;
+import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupState;
 import io.raftmq.store.state.StateImport;
@@ -25,6 +28,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +115,36 @@ class DivergedStateTest {
         }
     }
 
+    @Test
+    void aNodeWhoseMetadataDiffersStopsAndStaysOut() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, UNCHECKED)) {
+            long uid = cluster.createTopic(TOPIC, 1);
+            BrokerConfig config = cluster.node(3).view().config();
+            cluster.stop(3);
+            toggleKey(cluster.directory(3), GroupId.METADATA, new byte[] {99});
+
+            CompletableFuture<String> found = new CompletableFuture<>();
+            try (BrokerNode node = new BrokerNode(config, (what, cause) -> found.complete(what + cause), why -> {})) {
+                node.start();
+                for (BrokerNode each : List.of(cluster.node(1), cluster.node(2), node)) {
+                    each.view().store().stateChecks().start(Duration.ofMillis(200));
+                }
+                assertThat(found.get(1, TimeUnit.MINUTES)).contains("metadata group", "differs from the majority");
+            }
+            cluster.produce(uid, 0);
+
+            List<Throwable> faults = new CopyOnWriteArrayList<>();
+            FaultHandler halt = (what, cause) -> {
+                faults.add(cause);
+                throw new IllegalStateException(what, cause);
+            };
+            try (BrokerNode node = new BrokerNode(config, halt, why -> {})) {
+                assertThatThrownBy(node::start).isInstanceOf(StartException.class);
+                assertThat(faults).singleElement().asString().contains("differs from the majority");
+            }
+        }
+    }
+
     private static void checkUntilRebuilt(TestCluster cluster, int leader, int odd, GroupId group) throws Exception {
         BrokerNode node = cluster.node(odd);
         assertThat(firstQueueEntryIsThere(node, group)).isFalse();
@@ -136,8 +172,14 @@ class DivergedStateTest {
     private static void dropFirstQueueEntry(TestCluster cluster, int node, GroupId group) throws Exception {
         Nodes.await("applied", () -> firstQueueEntryIsThere(cluster.node(node), group));
         cluster.stop(node);
+        toggleKey(cluster.directory(node), group, FIRST_QUEUE_ENTRY);
+        cluster.start(node);
+    }
+
+    /** Removes the key from the state of a stopped node, or adds it if it is not there. The applied index stays. */
+    private static void toggleKey(Path dataDir, GroupId group, byte[] toggled) {
         try (StateStore store = StateStore.open(
-                        new StateOptions(cluster.directory(node).resolve("store/state"), 4 << 20, 4 << 20),
+                        new StateOptions(dataDir.resolve("store/state"), 4 << 20, 4 << 20),
                         (what, cause) -> {
                             throw new AssertionError(what, cause);
                         },
@@ -145,14 +187,16 @@ class DivergedStateTest {
                 StateImport copy = store.beginImport(group)) {
             GroupState state = store.group(group);
             state.scan(new byte[0], new byte[] {(byte) 0xff}, (key, value) -> {
-                if (!Arrays.equals(key, FIRST_QUEUE_ENTRY)) {
+                if (!Arrays.equals(key, toggled)) {
                     copy.put(key, value);
                 }
                 return true;
             });
+            if (state.get(toggled) == null) {
+                copy.put(toggled, new byte[0]);
+            }
             copy.commit(state.appliedIndex(), state.appliedTerm(), local -> {});
         }
-        cluster.start(node);
     }
 
     /** There are two groups of three replicas, so this is about ten checks of each. */

@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -440,13 +441,17 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     /** Quarantines this replica, also across restarts, because its state is not what the group's log yields. Returns at once. */
     void diverged(String why) {
-        var unused = localWrites
+        var unused = recordQuarantine(why);
+        quarantine(why, null);
+    }
+
+    private CompletableFuture<Void> recordQuarantine(String why) {
+        return localWrites
                 .durably(() -> QuarantineMark.write(host.state(), id(), why))
                 .exceptionally(failure -> {
                     LOG.warn("{}: the quarantine could not be recorded: {}", id(), failure.getMessage());
                     return null;
                 });
-        quarantine(why, null);
     }
 
     /** Whether an append waits for room on the disk. */
@@ -490,7 +495,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public void quarantineDiverged(String why) {
-        quarantine(why, null);
+        // The mark is flushed first, unless the disk stalls: a quarantine of the metadata group ends the process.
+        var unused = recordQuarantine(why)
+                .completeOnTimeout(null, 10, TimeUnit.SECONDS)
+                .thenRun(() -> quarantine(why, null));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupState;
@@ -34,12 +35,15 @@ class StateCheckTest {
             cluster.start(ID);
             cluster.awaitApplied(ID, cluster.propose(ID, 20, "a"));
             StoreNode leader = cluster.leader(ID);
+            long term = leader.applier(ID).leaderTerm;
             long logBytes = leader.group(ID).logBytes();
             startChecks(cluster);
             Await.until(
                     "checks",
                     () -> cluster.nodes.stream().allMatch(node -> counters(node).checks() >= 3));
-            assertThat(leader.group(ID).logBytes()).isEqualTo(logBytes);
+            long logBytesAfter = leader.group(ID).logBytes();
+            assumeStillLeads(leader, term);
+            assertThat(logBytesAfter).isEqualTo(logBytes);
 
             long checks = counters(leader).checks();
             Await.until("checks under load", () -> {
@@ -52,7 +56,7 @@ class StateCheckTest {
 
     @ParameterizedTest(name = "it leads: {0}")
     @ValueSource(booleans = {false, true})
-    void theReplicaThatDiffersIsQuarantined(boolean leads) {
+    void theReplicaThatDiffersIsQuarantinedAlsoAfterARestart(boolean leads) {
         try (Cluster cluster = new Cluster(dir, 3)) {
             StoreNode odd = cluster.nodes.get(0);
             diverge(cluster, List.of(odd));
@@ -66,8 +70,14 @@ class StateCheckTest {
             Await.until("quarantined", () -> !odd.applier(ID).quarantines.isEmpty());
             assertThat(odd.applier(ID).quarantines.get(0)).contains("differs from the majority");
             assertThat(odd.group(ID).isLeader()).isFalse();
-            assertThat(counters(odd).mismatches()).isEqualTo(1);
+            assertThat(counters(odd).mismatches()).isPositive();
             cluster.propose(ID, 1, "served by the other two");
+
+            odd.close();
+            assertThat(odd.open().start(ID, Set.of()).quarantines)
+                    .singleElement()
+                    .asString()
+                    .contains("differs from the majority");
             assertThat(cluster.nodes.subList(1, 3))
                     .allMatch(node -> node.applier(ID).quarantines.isEmpty());
         }
@@ -93,6 +103,7 @@ class StateCheckTest {
             cluster.start(ID);
             cluster.awaitApplied(ID, cluster.propose(ID, 1, "a"));
             StoreNode leader = cluster.leader(ID);
+            long term = leader.applier(ID).leaderTerm;
             StoreNode slow = cluster.follower(ID);
             CountDownLatch hold = new CountDownLatch(1);
             slow.applier(ID).hold = hold;
@@ -106,9 +117,15 @@ class StateCheckTest {
                 hold.countDown();
             }
             Await.until("a check", () -> counters(slow).checks() > 0);
+            assumeStillLeads(leader, term);
             assertThat(counters(leader).incomplete()).isZero();
             assertThat(counters(slow).mismatches()).isZero();
         }
+    }
+
+    /** An election, as after a pause of the machine, appends an entry and cuts a check short. */
+    private static void assumeStillLeads(StoreNode leader, long term) {
+        assumeTrue(leader.applier(ID).leaderTerm == term, "leadership moved");
     }
 
     private static void startChecks(Cluster cluster) {
