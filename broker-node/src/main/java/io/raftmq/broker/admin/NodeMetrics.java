@@ -195,6 +195,11 @@ final class NodeMetrics implements AutoCloseable {
                 "Use of the disk, or of the log's own bound if that is more",
                 node,
                 n -> n.disk().usedPercent());
+        count(
+                "raftmq.state.flushes",
+                "Flushes of the state (RocksDB) that the node asked for",
+                node,
+                n -> n.store().stats().stateFlushes());
         gauge(
                 "raftmq.log.bytes",
                 "Bytes of the CommitLog on disk",

@@ -146,6 +146,7 @@ public final class GroupHost implements AutoCloseable {
             }
             resources.state().beginErase(id);
             erase(id, resources.commitLog(), resources.state());
+            JraftPools.forget(id, resources.options().self());
             return id;
         });
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's snapshots of one group. They lag: a snapshot's index says how much of the log has been let go of, while its
- * content is the state as it is. So saving one writes a {@link SnapshotMark}; offering one to a follower streams the
+ * content is the state as it is. So all there is to save is a {@link SnapshotMark}; offering one to a follower streams the
  * state; loading a fetched one replaces state and mark in one write.
  */
 final class GroupSnapshots implements SnapshotStorage {
@@ -40,7 +40,14 @@ final class GroupSnapshots implements SnapshotStorage {
     private final Executor pool;
     private final Whereabouts whereabouts;
     private volatile SnapshotMark mark;
-    private volatile @Nullable Planned planned;
+    /** What JRaft's next save is given; a mark at or beyond it is durable. */
+    private volatile @Nullable GroupConfiguration planned;
+    /** Keeps a trim's mark from overwriting that of a fetched state, and from being written after an erasure. */
+    private final Object markWrites = new Object();
+    // Guarded by markWrites:
+    private boolean replacing;
+    private boolean stopped;
+
     /** Where the last trim that began will leave the mark. */
     private GroupConfiguration announced = SnapshotMark.NONE.lastIncluded();
 
@@ -50,9 +57,6 @@ final class GroupSnapshots implements SnapshotStorage {
 
     private final AtomicInteger offers = new AtomicInteger();
     private volatile long lastOfferEndedNanos = System.nanoTime() - FIRST_ENTRY_NANOS;
-
-    /** The mark to write at JRaft's next save, and whether it must be on disk at its end. */
-    private record Planned(GroupConfiguration lastIncluded, boolean flush) {}
 
     /**
      * @param address host:port at which followers fetch
@@ -89,9 +93,30 @@ final class GroupSnapshots implements SnapshotStorage {
         return offers.get() > 0 || System.nanoTime() - lastOfferEndedNanos < FIRST_ENTRY_NANOS;
     }
 
-    /** Decides what JRaft's next save will write: everything up to {@code index} is let go of. */
-    void plan(long index, boolean flush) {
-        planned = new Planned(lastIncludedAt(index), flush);
+    /**
+     * Writes the mark of a trim up to {@code index}, durable with the next flush. Returns false and writes nothing if
+     * the state is being replaced or the replica has stopped.
+     */
+    boolean writeMark(long index) {
+        synchronized (markWrites) {
+            if (stopped || replacing || index <= mark.index()) {
+                return false;
+            }
+            store.writeLocal(group, new SnapshotMark(lastIncludedAt(index), mark.importedUpTo())::write);
+            return true;
+        }
+    }
+
+    /** Returns once no mark is being written; none is written afterwards. */
+    void stopWritingMarks() {
+        synchronized (markWrites) {
+            stopped = true;
+        }
+    }
+
+    /** Has JRaft's next save drop everything up to {@code index}. A mark at or beyond it must be durable. */
+    void plan(long index) {
+        planned = lastIncludedAt(index);
     }
 
     /** Everything up to {@code index}, which the state holds, is about to go: nobody who is offered the state may count on it. */
@@ -113,21 +138,23 @@ final class GroupSnapshots implements SnapshotStorage {
 
     /**
      * JRaft wants to save, between the state machine's steps: with the planned index instead of the applied one. The rest of
-     * the saving waits for the disk, so it goes on elsewhere.
+     * the saving takes JRaft's log lock and queues the truncation, so it goes on off the event loop.
      */
     void save(SaveSnapshotClosure done) {
-        Planned next = planned;
+        GroupConfiguration next = planned;
         if (next == null) {
             done.run(new Status(RaftError.ECANCELED, "no trim is planned"));
             return;
         }
-        done.start(next.lastIncluded()
-                .toSnapshotMeta(next.lastIncluded().index(), next.lastIncluded().term()));
+        done.start(next.toSnapshotMeta(next.index(), next.term()));
         pool.execute(() -> done.run(Status.OK()));
     }
 
     /** Makes a fetched snapshot this replica's state. */
     void replaceStateWith(FetchedSnapshot fetched) {
+        synchronized (markWrites) {
+            replacing = true; // for good if it fails: the mark on the disk is unknown then
+        }
         SnapshotMark next = new SnapshotMark(
                 GroupConfiguration.of(fetched.load()), fetched.state().appliedIndex());
         try (StateImport target = store.beginImport(group)) {
@@ -138,7 +165,10 @@ final class GroupSnapshots implements SnapshotStorage {
             });
         }
         configurations.replaced(next);
-        mark = next;
+        synchronized (markWrites) {
+            mark = next;
+            replacing = false;
+        }
         try {
             fetched.close();
         } catch (IOException e) {
@@ -168,7 +198,7 @@ final class GroupSnapshots implements SnapshotStorage {
 
     @Override
     public SnapshotWriter create() {
-        return new MarkWriter(this::write);
+        return new MarkWriter(this::saved);
     }
 
     /** First, as JRaft starts: what this replica resumes from; later, for a follower: the present state. */
@@ -228,13 +258,8 @@ final class GroupSnapshots implements SnapshotStorage {
         return new ResumingSnapshot(letGo.toMeta(), inForce.toSnapshotMeta(applied, term));
     }
 
-    private void write(SnapshotMeta saved) {
-        Planned next = planned;
-        SnapshotMark written = new SnapshotMark(GroupConfiguration.of(saved), mark.importedUpTo());
-        store.writeLocal(group, written::write);
-        if (next == null || next.flush()) {
-            store.flush();
-        }
-        mark = written;
+    /** Called on JRaft's closure pool, which all groups share: it must not wait. */
+    private void saved(SnapshotMeta saved) {
+        mark = new SnapshotMark(GroupConfiguration.of(saved), mark.importedUpTo());
     }
 }

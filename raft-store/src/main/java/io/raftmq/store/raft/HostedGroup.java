@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.RaftGroup;
+import org.jspecify.annotations.Nullable;
 
 /** A group as its host sees it. */
 interface HostedGroup extends RaftGroup {
@@ -9,4 +10,9 @@ interface HostedGroup extends RaftGroup {
 
     /** Looks after what no event triggers; called several times a second, and cheap when there is nothing to do. */
     void tick();
+
+    /** Null while the replica does not run. */
+    default @Nullable Trimmer trimmer() {
+        return null;
+    }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node does by the clock for all its groups: it ticks them, and flushes the state. */
+/** What a node does by the clock for all its groups: it ticks them, trims their logs, and flushes the state. */
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long TICK_MILLIS = 100;
@@ -20,12 +20,13 @@ final class Housekeeping implements AutoCloseable {
 
     Housekeeping(String node, Duration flushInterval, StateStore state, Collection<HostedGroup> groups) {
         this.node = node;
-        this.clock = Executors.newScheduledThreadPool(2, task -> {
+        this.clock = Executors.newScheduledThreadPool(3, task -> {
             Thread thread = new Thread(task, "raft-housekeeping-" + node);
             thread.setDaemon(true);
             return thread;
         });
         every(TICK_MILLIS, () -> groups.forEach(HostedGroup::tick));
+        every(TICK_MILLIS, new TrimRounds(state, groups, flushInterval)::run);
         every(flushInterval.toMillis(), state::flushIfRoom);
     }
 

@@ -1,14 +1,20 @@
 package io.raftmq.store.raft;
 
+import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.raftmq.store.GroupId;
-import java.util.HashSet;
-import java.util.Set;
+import io.raftmq.store.PeerAddress;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where JRaft runs closures. What a step on a group's loop asks for runs on that loop, right after it. For all else there is one
@@ -19,14 +25,48 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class JraftPools {
     private static final int THREADS = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
     private static final ThreadPoolExecutor CLOSURES = pool();
-    private static final Set<GroupId> REGISTERED = new HashSet<>();
+    /** The stores of this process that have, or had, a replica of each group and have not erased it. */
+    private static final Map<GroupId, List<PeerAddress>> REGISTERED = new HashMap<>();
+    /** JRaft's static maps by group name, from which it never removes anything. */
+    private static final List<Map<?, ?>> REGISTRIES = List.of(
+            map(ThreadPoolsFactory.class, "GROUP_THREAD_POOLS", null),
+            map(NodeManager.class, "groupMap", NodeManager.getInstance()));
 
     private JraftPools() {}
 
-    /** Has the group's closures run here; once for the life of the process, whatever becomes of the group. */
-    static synchronized void register(GroupId group) {
-        if (REGISTERED.add(group)) {
+    /** Has the group's closures run here, until every store that registered it has called {@link #forget}. */
+    static synchronized void register(GroupId group, PeerAddress store) {
+        List<PeerAddress> stores = REGISTERED.computeIfAbsent(group, first -> {
             ThreadPoolsFactory.registerThreadPool(group.toString(), CLOSURES);
+            return new ArrayList<>(1);
+        });
+        if (!stores.contains(store)) {
+            stores.add(store);
+        }
+    }
+
+    /** The store has stopped and erased its replica. A closure that still comes runs on JRaft's default pool. */
+    static synchronized void forget(GroupId group, PeerAddress store) {
+        List<PeerAddress> stores = REGISTERED.get(group);
+        if (stores != null && stores.remove(store) && stores.isEmpty()) {
+            REGISTERED.remove(group);
+            REGISTRIES.forEach(registry -> registry.remove(group.toString()));
+        }
+    }
+
+    /** Whether this class or JRaft keeps anything under the group's name. */
+    static synchronized boolean knows(GroupId group) {
+        return REGISTERED.containsKey(group)
+                || REGISTRIES.stream().anyMatch(registry -> registry.containsKey(group.toString()));
+    }
+
+    private static Map<?, ?> map(Class<?> owner, String name, @Nullable Object instance) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return (Map<?, ?>) field.get(instance);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of JRaft is not the one that RaftMQ was built for: " + e, e);
         }
     }
 

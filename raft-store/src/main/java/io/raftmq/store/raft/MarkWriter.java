@@ -3,18 +3,17 @@ package io.raftmq.store.raft;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.google.protobuf.Message;
-import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft saves a snapshot: all there is to write is the mark, when JRaft closes the writer without an error. */
+/** JRaft saves a snapshot. Its mark is durable already, so this only reports when JRaft has accepted it. */
 final class MarkWriter extends SnapshotWriter {
-    private final Consumer<SnapshotMeta> write;
+    private final Consumer<SnapshotMeta> accepted;
     private @Nullable SnapshotMeta mark;
 
-    MarkWriter(Consumer<SnapshotMeta> write) {
-        this.write = write;
+    MarkWriter(Consumer<SnapshotMeta> accepted) {
+        this.accepted = accepted;
     }
 
     @Override
@@ -44,19 +43,15 @@ final class MarkWriter extends SnapshotWriter {
     }
 
     @Override
-    public void close(boolean keepDataOnError) throws IOException {
+    public void close(boolean keepDataOnError) {
         SnapshotMeta saved = mark;
         if (isOk() && saved != null) {
-            try {
-                write.accept(saved);
-            } catch (RuntimeException e) {
-                throw new IOException("the snapshot mark could not be written", e);
-            }
+            accepted.accept(saved);
         }
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         close(false);
     }
 

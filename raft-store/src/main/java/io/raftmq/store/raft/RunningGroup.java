@@ -153,7 +153,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     /** Starts the JRaft node; if it cannot start, this replica has failed. */
     void run() {
-        JraftPools.register(options.id());
+        JraftPools.register(options.id(), self());
         reads.start();
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
@@ -343,8 +343,12 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             }
             leadAgain.tick();
             logManager.tick();
-            trimmer.proceed();
         }
+    }
+
+    @Override
+    public @Nullable Trimmer trimmer() {
+        return inAction() ? trimmer : null;
     }
 
     @Override
@@ -470,6 +474,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private void end() {
         reads.stop();
         storage.shutdown();
+        snapshots.stopWritingMarks();
         life.end();
     }
 

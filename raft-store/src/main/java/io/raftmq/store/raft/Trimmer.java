@@ -7,11 +7,8 @@ import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.StateStore;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -19,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets go of a group's old entries by two lagged snapshots: JRaft truncates its log to the snapshot before the one it
- * saves, so a single one would give the space back a trim late. A replica lets go only of what its flushed state holds;
- * until then the wish stands and is tried again.
+ * saves, so a single one would give the space back a trim late. {@link TrimRounds} drives it: {@link #prepare} writes the
+ * mark, one flush makes the marks of all groups durable, and only then {@link #cut} tells JRaft. A trim that cannot be
+ * done yet stays wanted and is tried again.
  */
 final class Trimmer {
     private static final Logger LOG = LoggerFactory.getLogger(Trimmer.class);
@@ -31,7 +29,6 @@ final class Trimmer {
 
     private final GroupId group;
     private final Node node;
-    private final StateStore store;
     private final RocksGroupState state;
     private final GroupSnapshots snapshots;
     private final Executor pool;
@@ -44,7 +41,8 @@ final class Trimmer {
 
     private volatile long neededSinceNanos;
 
-    private final AtomicBoolean running = new AtomicBoolean();
+    /** Whether JRaft is being told of a trim. */
+    private volatile boolean cutting;
 
     /** @param neededFrom the lowest entry that a follower still lacks, if this replica leads */
     Trimmer(
@@ -57,21 +55,58 @@ final class Trimmer {
         this.neededFrom = neededFrom;
         this.group = group;
         this.node = node;
-        this.store = store;
         this.state = store.group(group);
         this.snapshots = snapshots;
         this.pool = pool;
     }
 
-    /** Lets go of everything below {@code firstKept}, as soon as the state allows: the next {@link #proceed} begins with it. */
+    /** Lets go of everything below {@code firstKept}, as soon as the state allows: the next round begins with it. */
     void trim(long firstKept) {
         wanted.accumulateAndGet(firstKept, Math::max);
     }
 
-    /** Does what is wanted and possible now. Cheap when there is nothing to do. May wait for who is sending entries. */
-    void proceed() {
-        if (canTrimTo(wanted.get() - 1) && running.compareAndSet(false, true)) {
-            pool.execute(this::run);
+    /** Whether a trim is wanted and possible now. Cheap when none is wanted. May wait for a replicator's lock. */
+    boolean isDue() {
+        return !cutting && canTrimTo(wanted.get() - 1);
+    }
+
+    /**
+     * Writes the mark of the trim that is due, without flushing it.
+     *
+     * @return the last index to drop, to be passed to {@link #cut} after a flush; 0 if there is nothing to do now
+     */
+    long prepare() {
+        long target = wanted.get() - 1;
+        try {
+            // The disk holds a prefix of the writes: a mark written after the state is never there without it.
+            if (!canTrimTo(target) || state.writtenAppliedIndex() < target) {
+                return 0;
+            }
+            // In this order: who is offered the state from now on begins behind the target, and who was before is seen.
+            snapshots.announce(target);
+            return !isHeld(target) && snapshots.writeMark(target) ? target : 0;
+        } catch (IllegalStateException e) {
+            failed(target, e);
+            return 0;
+        }
+    }
+
+    /** Has JRaft drop the log up to {@code target}, whose mark is durable. Does not wait for it. */
+    void cut(long target) {
+        cutting = true;
+        CompletableFuture<Void> before =
+                target - 1 > snapshots.mark().index() ? save(target - 1) : CompletableFuture.completedFuture(null);
+        var unused = before.thenComposeAsync(saved -> save(target), pool).whenComplete((saved, failure) -> {
+            cutting = false;
+            if (failure != null) {
+                failed(target, failure);
+            }
+        });
+    }
+
+    private void failed(long target, Throwable failure) {
+        if (node.getNodeState().isActive()) {
+            LOG.warn("{}: trimming to {} failed, it will be tried again", group, target + 1, failure);
         }
     }
 
@@ -107,44 +142,15 @@ final class Trimmer {
         return now - neededSinceNanos < MOST_STANDING_NANOS;
     }
 
-    private void run() {
-        try {
-            long target = wanted.get() - 1;
-            if (canTrimTo(target)) {
-                trimTo(target);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-            LOG.warn("{}: trimming to {} failed, it will be tried again", group, wanted.get(), e);
-        } finally {
-            running.set(false);
-        }
-    }
-
-    private void trimTo(long target) throws InterruptedException, ExecutionException, TimeoutException {
-        if (state.flushedAppliedIndex() < target) {
-            store.flushIfRoom();
-        }
-        if (state.flushedAppliedIndex() < target) {
-            return;
-        }
-        // In this order: who is offered the state from now on begins behind the target, and who was before is seen.
-        snapshots.announce(target);
-        if (isHeld(target)) {
-            return;
-        }
-        if (target - 1 > snapshots.mark().index()) {
-            save(target - 1, false);
-        }
-        save(target, true);
-    }
-
-    private void save(long index, boolean flush) throws InterruptedException, ExecutionException, TimeoutException {
-        snapshots.plan(index, flush);
+    private CompletableFuture<Void> save(long index) {
         CompletableFuture<Void> saved = new CompletableFuture<>();
-        node.snapshot(status -> complete(saved, status));
-        saved.get(SAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        try {
+            snapshots.plan(index);
+            node.snapshot(status -> complete(saved, status));
+        } catch (RuntimeException e) {
+            saved.completeExceptionally(e);
+        }
+        return saved.orTimeout(SAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static void complete(CompletableFuture<Void> saved, Status status) {

@@ -128,6 +128,11 @@ public final class RocksGroupState implements GroupState {
         return writtenIndex;
     }
 
+    /** Hands what is gathered to RocksDB if that takes no waiting, and returns the applied index that RocksDB has. */
+    public long writtenAppliedIndex() {
+        return writeGathered();
+    }
+
     /** Its keys are about to be deleted; a flush that has begun must not bring any back. */
     synchronized void erased() {
         erased = true;
