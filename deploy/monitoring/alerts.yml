@@ -45,6 +45,16 @@ groups:
             Stop no other node now: these partitions may not work without it. A replica is missing, down or far behind. If all nodes
             are up, one cannot keep pace, or partitions are being moved. See "Restarting nodes one by one".
 
+      - alert: RaftmqOverReplicaLimit
+        expr: raftmq_partitions_over_limit > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} replicas on {{ $labels.instance }} are not started because of its replica limit'
+          description: >-
+            Their partitions lack a replica, or are down. Do not stop another node. Delete a topic, move partitions away, or
+            restart the node with a larger heap. See docs/operations/sizing.md.
+
       - alert: RaftmqReplicaQuarantined
         expr: raftmq_partitions_quarantined > 0
         for: 10m

@@ -50,7 +50,8 @@ final class Startup {
                         .setRaft(config.advertisedHost() + ":" + config.raftPort())
                         .setHttp(config.httpPort() > 0 ? config.advertisedHost() + ":" + config.httpPort() : "")
                         .setRack(config.rack())
-                        .setMaxFeatureLevel(level))
+                        .setMaxFeatureLevel(level)
+                        .setMaxReplicas(config.limits().replicaLimit()))
                 .build();
     }
 

@@ -18,6 +18,7 @@ public record ClusterDescription(
      * @param http {@code host:port} of health and metrics, empty if off
      * @param epoch rises each time its process registers
      * @param metaVoter whether it votes in the metadata group
+     * @param maxReplicas how many partition replicas it can hold; 0 if it has no limit, or the cluster is below feature level 3
      */
     public record Node(
             int id,
@@ -29,5 +30,21 @@ public record ClusterDescription(
             long epoch,
             boolean metaVoter,
             boolean draining,
-            int maxFeatureLevel) {}
+            int maxFeatureLevel,
+            int maxReplicas) {
+        /** A node without a replica limit. */
+        public Node(
+                int id,
+                String client,
+                String raft,
+                String http,
+                String rack,
+                boolean alive,
+                long epoch,
+                boolean metaVoter,
+                boolean draining,
+                int maxFeatureLevel) {
+            this(id, client, raft, http, rack, alive, epoch, metaVoter, draining, maxFeatureLevel, 0);
+        }
+    }
 }

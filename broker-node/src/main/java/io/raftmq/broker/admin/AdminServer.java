@@ -118,13 +118,17 @@ public final class AdminServer implements AutoCloseable {
         http.createContext(path, exchange -> answer(exchange, page));
     }
 
-    /** Quarantined replicas are told and make no node unready: it serves its others, and no restart mends them. */
+    /** Quarantined replicas, and those beyond the limit, are told and make no node unready: it serves its others. */
     private Page ready() {
         NodeView shown = node;
         List<String> reasons = shown == null ? List.of(waitsFor.get()) : shown.notReadyBecause();
         int status = reasons.isEmpty() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
         StringBuilder lines = new StringBuilder(reasons.isEmpty() ? "ready" : String.join("\n", reasons));
         if (shown != null) {
+            shown.host()
+                    .replicaLimit()
+                    .problem()
+                    .ifPresent(why -> lines.append("\nover capacity: ").append(why));
             shown.host()
                     .quarantined()
                     .forEach((id, why) -> lines.append("\nquarantined ")

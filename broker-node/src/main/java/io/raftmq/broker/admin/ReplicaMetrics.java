@@ -22,6 +22,18 @@ final class ReplicaMetrics {
         Gauge.builder("raftmq.partitions.leaderless", node, NodeView::leaderless)
                 .description("Partitions with a replica here that knows no leader")
                 .register(registry);
+        Gauge.builder(
+                        "raftmq.partitions.limit",
+                        node,
+                        n -> n.host().replicaLimit().limit())
+                .description("Partition replicas this node can hold")
+                .register(registry);
+        Gauge.builder(
+                        "raftmq.partitions.over.limit",
+                        node,
+                        n -> n.host().replicaLimit().waiting().size())
+                .description("Replicas placed here that are not started because of the node's limit")
+                .register(registry);
     }
 
     private static double underReplicated(NodeView node) {

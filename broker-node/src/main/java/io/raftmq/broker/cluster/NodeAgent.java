@@ -144,6 +144,7 @@ public final class NodeAgent {
                 .setEpoch(epoch)
                 .setDiskUsedPercent(diskUsedPercent.getAsInt())
                 .setMetadataIndex(metadataIndex.getAsLong())
+                .setMaxReplicas(registration.getNode().getMaxReplicas())
                 .addAllDamaged(damagedReplicas())
                 .build();
         gateway.call(MetaApi.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)

@@ -119,7 +119,8 @@ public record BrokerConfig(
             Duration keepDeparted,
             Duration rebuildAfter,
             Duration stateCheckInterval,
-            long copyBytesPerSecond) {
+            long copyBytesPerSecond,
+            int maxReplicas) {
         /** With the defaults of the later settings. */
         public Limits(
                 Duration requestTimeout,
@@ -142,7 +143,15 @@ public record BrokerConfig(
                     keepDeparted,
                     rebuildAfter,
                     Duration.ofMillis(new SettingValues(Map.of(), Map.of()).number(Setting.STATE_CHECK_INTERVAL)),
-                    new SettingValues(Map.of(), Map.of()).number(Setting.PARTITION_COPY_RATE));
+                    new SettingValues(Map.of(), Map.of()).number(Setting.PARTITION_COPY_RATE),
+                    0);
+        }
+
+        /** {@code node.max-replicas}, or what this JVM's heap holds if that is 0. */
+        public int replicaLimit() {
+            return maxReplicas > 0
+                    ? maxReplicas
+                    : HeapCapacity.replicas(Runtime.getRuntime().maxMemory());
         }
     }
 
@@ -244,7 +253,8 @@ public record BrokerConfig(
                         Duration.ofMillis(values.number(Setting.PARTITION_KEEP_DEPARTED)),
                         Duration.ofMillis(values.number(Setting.PARTITION_REBUILD_AFTER)),
                         Duration.ofMillis(values.number(Setting.STATE_CHECK_INTERVAL)),
-                        values.number(Setting.PARTITION_COPY_RATE)),
+                        values.number(Setting.PARTITION_COPY_RATE),
+                        values.integer(Setting.NODE_MAX_REPLICAS)),
                 values.integer(Setting.NODE_LOOPS),
                 values.integer(Setting.FEATURE_LEVEL),
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),

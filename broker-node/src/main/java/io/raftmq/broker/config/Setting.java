@@ -30,6 +30,14 @@ public enum Setting {
             256,
             "Event loops: threads that read and write sockets and own partitions; each connection and each partition is"
                     + " pinned to one. 0: one for every two cores."),
+    NODE_MAX_REPLICAS(
+            "node.max-replicas",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            1_000_000,
+            "Partition replicas this node can hold: no more are placed on it, and it starts no more. 0: one for each 96 KiB"
+                    + " of heap beyond the first 32 MiB."),
     LISTEN_HOST(
             "listen.host",
             ValueKind.HOST,

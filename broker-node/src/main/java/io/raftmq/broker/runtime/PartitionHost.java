@@ -60,6 +60,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final LeaderDuties duties;
     private final FirstCatchUp firstCatchUp;
     private final DiskWatch disk;
+    private final ReplicaLimit limit;
     private final Supplier<MetadataImage> image;
     private final LongSupplier epoch;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
@@ -105,6 +106,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 new LeaderDuties(nodeId, partitions, reports, disk, store::endsOfOldest, services.monotonicNanos());
         this.firstCatchUp = new FirstCatchUp(services.monotonicNanos());
         this.disk = disk;
+        this.limit = new ReplicaLimit(nodeId, services.limits().replicaLimit());
         this.quarantine = quarantine;
         this.image = image;
         this.epoch = epoch;
@@ -156,10 +158,16 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         return erasures.kept();
     }
 
-    /** Whether every replica placed here runs or is quarantined, as of the newest image. */
+    /** How many replicas may run here, and which do not because of that. */
+    public ReplicaLimit replicaLimit() {
+        return limit;
+    }
+
+    /** Whether every replica placed here runs, is quarantined or is beyond the replica limit, as of the newest image. */
     public boolean isCaughtUpWithMetadata() {
         return image.get().partitions().values().stream()
                 .filter(partition -> partition.belongsTo(self))
+                .filter(partition -> !limit.waiting().contains(partition.id()))
                 .allMatch(partition -> partitions.get(partition.id()) != null || quarantine.holds(partition.id()));
     }
 
@@ -251,7 +259,13 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 .filter(partition -> isMissing(now, partition))
                 .sorted(Comparator.comparing(this::startsLast))
                 .toList();
-        missing.forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
+        stopDeparted(partitions.all().size() + missing.size() - limit.limit());
+        limit.admit(
+                        now,
+                        missing,
+                        id -> partitions.get(id) != null,
+                        partitions.all().size())
+                .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());
         leaving.removeIf(id -> !isToGo(id));
@@ -264,6 +278,20 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         if (!leaving.isEmpty() && store.hasRoom()) {
             erase(leaving.stream().limit(ERASED_A_ROUND).collect(Collectors.toSet()));
         }
+    }
+
+    /** Stops up to so many replicas that are only waiting to be erased, to free their heap for others. Their data stays. */
+    private void stopDeparted(int most) {
+        if (most <= 0) {
+            return;
+        }
+        List<GroupId> departed = partitions.all().stream()
+                .map(PartitionRuntime::id)
+                .filter(this::hasNoPlace)
+                .limit(most)
+                .toList();
+        departed.forEach(this::stop);
+        notStarted.addAll(departed);
     }
 
     /** Whether a replica should run here and does not, or not as its topic says. */

@@ -118,7 +118,8 @@ final class Descriptions {
                                 node.getEpoch(),
                                 node.getMetaVoter(),
                                 node.getDraining(),
-                                node.getMaxFeatureLevel()))
+                                node.getMaxFeatureLevel(),
+                                node.getMaxReplicas()))
                         .sorted(Comparator.comparingInt(ClusterDescription.Node::id))
                         .toList());
     }

@@ -17,14 +17,22 @@ final class Descriptions {
     private Descriptions() {}
 
     static Shown cluster(ClusterDescription cluster, List<TopicDescription> topics) {
-        Table table = new Table("NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META");
+        Table table = new Table("NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META", "MAX REPLICAS");
         List<Object> nodes = new ArrayList<>();
         for (ClusterDescription.Node node : cluster.nodes()) {
             String meta = node.id() == cluster.metaLeader() ? "leader" : node.metaVoter() ? "voter" : "learner";
             String alive = cluster.metaLeader() < 0
                     ? "?" // only the metadata leader knows
                     : node.alive() ? (node.draining() ? "draining" : "yes") : "no";
-            table.row(node.id(), alive, node.client(), node.raft(), node.http(), node.rack(), meta);
+            table.row(
+                    node.id(),
+                    alive,
+                    node.client(),
+                    node.raft(),
+                    node.http(),
+                    node.rack(),
+                    meta,
+                    node.maxReplicas() == 0 ? "-" : node.maxReplicas());
             nodes.add(Json.map(
                     "id",
                     node.id(),
@@ -45,7 +53,9 @@ final class Descriptions {
                     "metaVoter",
                     node.metaVoter(),
                     "maxFeatureLevel",
-                    node.maxFeatureLevel()));
+                    node.maxFeatureLevel(),
+                    "maxReplicas",
+                    node.maxReplicas()));
         }
         long partitions = topics.stream().mapToLong(t -> t.partitions().size()).sum();
         String text = "cluster " + cluster.clusterId() + ", metadata leader "

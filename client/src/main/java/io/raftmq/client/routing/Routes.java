@@ -110,6 +110,9 @@ public final class Routes {
             if (info.getName().equals(topic) && info.getError() == ErrorCode.FORBIDDEN.id()) {
                 return RequestException.forbiddenTopic(topic);
             }
+            if (info.getName().equals(topic) && !info.getErrorMessage().isEmpty()) {
+                return RequestException.result(info.getError(), info.getErrorMessage());
+            }
             if (info.getName().equals(topic) && info.getError() != 0) {
                 return RequestException.result(
                         info.getError(), "topic " + topic + ": " + ErrorCode.of(info.getError()));

@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param alive whether it sends heartbeats
  * @param draining whether its replicas are moving away
  * @param maxFeatureLevel the highest feature level its software can replay
+ * @param maxReplicas how many partition replicas it can hold; 0 = unlimited, or not recorded (below feature level 3)
  */
 public record Node(
         int id,
@@ -27,12 +28,27 @@ public record Node(
         long epoch,
         boolean alive,
         boolean draining,
-        int maxFeatureLevel) {
+        int maxFeatureLevel,
+        int maxReplicas) {
     public Node {
         directories = List.copyOf(directories);
         if (directories.isEmpty()) {
             throw new IllegalArgumentException("node " + id + " has no directory");
         }
+    }
+
+    /** A node without a replica limit. */
+    public Node(
+            int id,
+            List<Directory> directories,
+            Endpoint client,
+            String http,
+            String rack,
+            long epoch,
+            boolean alive,
+            boolean draining,
+            int maxFeatureLevel) {
+        this(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, 0);
     }
 
     /** The directory it runs on now. */
@@ -71,10 +87,14 @@ public record Node(
     }
 
     public Node withAlive(boolean nowAlive) {
-        return new Node(id, directories, client, http, rack, epoch, nowAlive, draining, maxFeatureLevel);
+        return new Node(id, directories, client, http, rack, epoch, nowAlive, draining, maxFeatureLevel, maxReplicas);
     }
 
     public Node withDraining(boolean nowDraining) {
-        return new Node(id, directories, client, http, rack, epoch, alive, nowDraining, maxFeatureLevel);
+        return new Node(id, directories, client, http, rack, epoch, alive, nowDraining, maxFeatureLevel, maxReplicas);
+    }
+
+    public Node withMaxReplicas(int limit) {
+        return new Node(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit);
     }
 }

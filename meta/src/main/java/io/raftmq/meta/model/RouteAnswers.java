@@ -80,6 +80,7 @@ public final class RouteAnswers {
                 .setMetaVoter(image.cluster().metaGroup().voters().contains(node.peer()))
                 .setDraining(node.draining())
                 .setMaxFeatureLevel(node.maxFeatureLevel())
+                .setMaxReplicas(node.maxReplicas())
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.meta.placement;
 
+import io.raftmq.meta.model.Node;
 import io.raftmq.store.GroupId;
 
 /** What nodes say of themselves, as the metadata group's leader last heard it; nothing, unless it is overridden. */
@@ -15,6 +16,11 @@ public interface NodeReports {
     /** Whether the node was heard of and does not say so. */
     default boolean isRidOf(int node, GroupId group) {
         return false;
+    }
+
+    /** How many partition replicas the node can hold; 0 = unlimited. What it said last, else what the metadata has recorded. */
+    default int maxReplicas(Node node) {
+        return node.maxReplicas();
     }
 
     /** Whether its disk is so full that with much more it would delete messages before their time. */

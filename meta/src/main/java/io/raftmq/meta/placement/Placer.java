@@ -1,5 +1,6 @@
 package io.raftmq.meta.placement;
 
+import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
@@ -17,18 +18,20 @@ import java.util.Set;
  * Chooses nodes for replicas: racks as different as can be, then nodes whose disks have room, of these the ones with the fewest
  * replicas; the preferred leader
  * is the chosen node that is preferred least often so far. Ties are broken by a hash of partition and node, so that
- * partitions of one node have their other replicas all over the cluster. Counts as it chooses; one instance serves one
+ * partitions of one node have their other replicas all over the cluster. A node at its replica limit is never chosen. Counts as it chooses; one instance serves one
  * decision.
  */
 public final class Placer {
     private final List<Node> nodes;
     private final NodeReports reports;
+    private final ReplicaCapacity capacity;
     private final Map<Integer, Integer> replicas = new HashMap<>();
     private final Map<Integer, Integer> preferred = new HashMap<>();
 
     /** Begins with the load that the image shows, moves in progress counted as done. */
     public Placer(MetadataImage image, NodeReports reports) {
         this.reports = reports;
+        capacity = new ReplicaCapacity(image, reports);
         nodes = image.nodes().values().stream().filter(Node::takesReplicas).toList();
         image.partitions().values().forEach(partition -> count(partition.goal()));
     }
@@ -47,13 +50,26 @@ public final class Placer {
      * Places a new partition; living nodes first, dead ones only when there are not enough.
      *
      * @param wanted the number of replicas, at most {@link #available()}
+     * @param what the beginning of the refusal, naming the topic
      * @return the replicas, the preferred leader first
+     * @throws MetaException if too few nodes are below their replica limit
      */
-    public List<Replica> place(GroupId id, int wanted) {
+    public List<Replica> place(GroupId id, int wanted, String what) {
         List<Node> chosen = new ArrayList<>();
         while (chosen.size() < wanted) {
-            chosen.add(best(id, chosen, nodes));
+            // A dead node does not stand in for a living one that is full: the partition might have no majority.
+            boolean living = chosen.size() < alive();
+            List<Node> candidates =
+                    nodes.stream().filter(node -> node.alive() == living).toList();
+            List<Node> fitting = candidates.stream()
+                    .filter(node -> !chosen.contains(node) && capacity.fitsOneMore(node))
+                    .toList();
+            if (fitting.isEmpty()) {
+                throw capacity.refusal(what, best(id, chosen, candidates), "ask for fewer partitions, add nodes");
+            }
+            chosen.add(best(id, chosen, fitting));
         }
+        chosen.forEach(capacity::add);
         Node leader = chosen.stream()
                 .min(Comparator.comparing((Node node) -> !node.alive())
                         .thenComparingInt(node -> preferred.getOrDefault(node.id(), 0))
@@ -69,6 +85,17 @@ public final class Placer {
     /** Whether one of the partition's replicas could move to another node. Cheap: asked of thousands, again and again. */
     boolean hasAnother(Partition partition) {
         return nodes.stream().anyMatch(node -> canTake(partition, partition.goal(), node));
+    }
+
+    /** A node that could take one of the partition's replicas if no node had a replica limit. */
+    Optional<Node> anotherIgnoringLimits(Partition partition) {
+        return nodes.stream()
+                .filter(node -> isEligible(partition, partition.goal(), node))
+                .findFirst();
+    }
+
+    ReplicaCapacity capacity() {
+        return capacity;
     }
 
     /**
@@ -89,7 +116,7 @@ public final class Placer {
                         .filter(node -> canTake(partition, goal, node))
                         .toList();
                 if (!candidates.isEmpty()) {
-                    Node next = best(partition.id(), staying, candidates);
+                    Node next = take(partition, staying, candidates);
                     staying.add(next);
                     goal.set(i, next.replica());
                 }
@@ -109,11 +136,23 @@ public final class Placer {
                 nodes.stream().filter(node -> canTake(partition, goal, node)).toList();
         return candidates.isEmpty()
                 ? Optional.empty()
-                : Optional.of(best(partition.id(), staying, candidates).replica());
+                : Optional.of(take(partition, staying, candidates).replica());
+    }
+
+    private Node take(Partition partition, List<Node> staying, List<Node> candidates) {
+        Node next = best(partition.id(), staying, candidates);
+        if (!partition.touches(next.id())) {
+            capacity.add(next);
+        }
+        return next;
+    }
+
+    private boolean canTake(Partition partition, List<Replica> goal, Node node) {
+        return isEligible(partition, goal, node) && capacity.fits(partition, node);
     }
 
     /** A node that has yet to erase a damaged replica takes none before: it could not erase what belongs there. */
-    private boolean canTake(Partition partition, List<Replica> goal, Node node) {
+    private boolean isEligible(Partition partition, List<Replica> goal, Node node) {
         return node.alive()
                 && node.id() != partition.rebuilding()
                 && goal.stream().noneMatch(replica -> replica.node() == node.id())

@@ -37,17 +37,24 @@ public final class Rebuild {
     public static List<Step> steps(MetadataImage image, NodeReports reports, int atATime) {
         List<Step> steps = new ArrayList<>();
         List<Step> begun = new ArrayList<>();
+        List<Partition> homeless = new ArrayList<>();
         int underway = 0;
         for (Partition partition : image.partitions().values()) {
             if (partition.isRebuilding()) {
                 // One that waits for a dead node must not keep others from being made anew.
                 underway += partition.moving() || isAlive(image, partition.rebuilding()) ? 1 : 0;
-                comesBack(image, partition, reports)
-                        .or(() -> replaced(image, partition, reports))
-                        .ifPresent(steps::add);
+                Optional<Step> back = comesBack(image, partition, reports);
+                back.ifPresent(steps::add);
+                if (back.isEmpty() && needsAnotherNode(image, partition)) {
+                    homeless.add(partition);
+                }
             } else if (!partition.moving()) {
                 isLeftOut(image, partition, reports).ifPresent(begun::add);
             }
+        }
+        if (!homeless.isEmpty()) {
+            Placer placer = new Placer(image, reports); // one for all, so that together they keep to the replica limits
+            homeless.forEach(partition -> replaced(partition, placer).ifPresent(steps::add));
         }
         begun.stream().limit(Math.max(0, atATime - underway)).forEach(steps::add);
         return steps;
@@ -89,13 +96,13 @@ public final class Rebuild {
     }
 
     /** Another node for one that will not come back, or that a drain of an earlier version has put in a third one's place. */
-    private static Optional<Step> replaced(MetadataImage image, Partition partition, NodeReports reports) {
+    private static boolean needsAnotherNode(MetadataImage image, Partition partition) {
         int node = partition.rebuilding();
-        if (partition.moving() || (isOut(partition, node) && !isLeaving(image, node))) {
-            return Optional.empty();
-        }
-        return new Placer(image, reports)
-                .oneMore(partition)
+        return !partition.moving() && (!isOut(partition, node) || isLeaving(image, node));
+    }
+
+    private static Optional<Step> replaced(Partition partition, Placer placer) {
+        return placer.oneMore(partition)
                 .map(another -> new Step(partition.id(), with(partition, another), Replica.UNKNOWN_NODE));
     }
 

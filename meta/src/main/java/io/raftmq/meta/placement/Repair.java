@@ -105,8 +105,37 @@ public final class Repair {
         return image.partitions().values().stream()
                 .filter(partition -> partition.rebuilding() == node
                         || partition.goal().stream().anyMatch(replica -> replica.node() == node))
-                .filter(partition -> !placer.hasAnother(partition))
+                .filter(partition -> placer.anotherIgnoringLimits(partition).isEmpty())
                 .count();
+    }
+
+    /**
+     * Refuses a drain that the other nodes' replica limits would keep from ending. What other draining nodes have yet to hand
+     * over is counted in.
+     */
+    public static void checkCapacityForDrain(MetadataImage image, NodeReports reports, int node) {
+        Placer placer = new Placer(image, reports);
+        for (Partition partition : image.partitions().values()) {
+            Set<Replica> leaving = new HashSet<>(partition.goal());
+            leaving.removeIf(replica -> replica.node() != node && !isDraining(image, replica));
+            if (leaving.isEmpty()) {
+                continue;
+            }
+            List<Replica> after = placer.replace(partition, leaving);
+            Optional<Node> full = after.stream().anyMatch(replica -> replica.node() == node)
+                    ? placer.anotherIgnoringLimits(partition.withTargets(after, partition.rebuilding()))
+                    : Optional.empty();
+            if (full.isPresent()) {
+                String topic =
+                        image.topic(partition.id().topicUid()).orElseThrow().name();
+                throw placer.capacity()
+                        .refusal(
+                                "node " + node + " cannot be drained, since partition "
+                                        + partition.id().partition() + " of topic " + topic + " fits on no other node",
+                                full.get(),
+                                "add a node");
+            }
+        }
     }
 
     /**

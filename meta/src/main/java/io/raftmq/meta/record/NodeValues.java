@@ -92,6 +92,7 @@ public final class NodeValues {
                 .setAlive(node.alive())
                 .setDraining(node.draining())
                 .setMaxFeatureLevel(node.maxFeatureLevel())
+                .setMaxReplicas(node.maxReplicas())
                 .build();
     }
 
@@ -105,6 +106,7 @@ public final class NodeValues {
                 value.getEpoch(),
                 value.getAlive(),
                 value.getDraining(),
-                value.getMaxFeatureLevel());
+                value.getMaxFeatureLevel(),
+                value.getMaxReplicas());
     }
 }

@@ -61,7 +61,11 @@ public final class Decider {
         NodeRules nodes = new NodeRules(heartbeatMs, supported);
         on(ApiKey.REGISTER_NODE, RegisterNodeRequest.class, nodes::register);
         on(ApiKey.NODE_HEARTBEAT, NodeHeartbeatRequest.class, nodes::heartbeat);
-        on(ApiKey.DRAIN_NODE, DrainNodeRequest.class, (request, image, memory, now) -> nodes.drain(request, image));
+        on(
+                ApiKey.DRAIN_NODE,
+                DrainNodeRequest.class,
+                (request, image, memory, now) ->
+                        nodes.drain(request, image, memory.reports().at(now)));
         on(ApiKey.REMOVE_NODE, RemoveNodeRequest.class, nodes::remove);
 
         TopicRules topics = new TopicRules();
@@ -81,7 +85,8 @@ public final class Decider {
         on(
                 ApiKey.MOVE_PARTITION,
                 MovePartitionRequest.class,
-                (request, image, m, now) -> partitions.move(request, image));
+                (request, image, m, now) ->
+                        partitions.move(request, image, m.reports().at(now)));
         on(
                 ApiKey.REPORT_PARTITIONS,
                 ReportPartitionsRequest.class,

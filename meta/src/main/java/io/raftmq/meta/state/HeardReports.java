@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.Node;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.store.GroupId;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ final class HeardReports {
     private final Map<Integer, Map<GroupId, Long>> byNode = new HashMap<>();
 
     private final Set<Integer> filling = new HashSet<>();
+    private final Map<Integer, Integer> maxReplicas = new HashMap<>();
 
     /** @param patienceMs how long a replica must have been damaged before something is done about it */
     HeardReports(long patienceMs) {
@@ -39,6 +41,11 @@ final class HeardReports {
         }
     }
 
+    /** A node's replica limit, from its registration or heartbeat; it counts at every feature level. */
+    void declared(int node, int limit) {
+        maxReplicas.put(node, limit);
+    }
+
     /** The reports as of {@code now}. */
     NodeReports at(long now) {
         return new NodeReports() {
@@ -52,6 +59,11 @@ final class HeardReports {
             public boolean isRidOf(int node, GroupId group) {
                 Map<GroupId, Long> damaged = byNode.get(node);
                 return damaged != null && !damaged.containsKey(group);
+            }
+
+            @Override
+            public int maxReplicas(Node node) {
+                return maxReplicas.getOrDefault(node.id(), node.maxReplicas());
             }
 
             @Override

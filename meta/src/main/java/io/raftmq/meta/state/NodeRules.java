@@ -12,13 +12,16 @@ import io.raftmq.client.wire.proto.RemoveNodeResponse;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.proto.FeatureLevelRaised;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.NodeDrainingChanged;
+import io.raftmq.meta.proto.NodeLimitDeclared;
 import io.raftmq.meta.proto.NodeLivenessChanged;
 import io.raftmq.meta.proto.NodeRegistered;
 import io.raftmq.meta.proto.NodeRemoved;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.NodeValues;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
@@ -38,7 +41,9 @@ final class NodeRules {
     }
 
     Decision register(RegisterNodeRequest request, MetadataImage image, LeaderMemory memory, long now) {
-        Node node = Registration.of(request, image, memory.nodes(), now);
+        int limit = replicaLimit(request.getNode().getMaxReplicas());
+        Node node = Registration.of(request, image, memory.nodes(), now).withMaxReplicas(recorded(limit, image));
+        memory.reports().declared(node.id(), limit);
         memory.nodes().heard(node.id(), now);
         List<MetaRecord> records = new ArrayList<>();
         records.add(MetaRecord.newBuilder()
@@ -62,6 +67,8 @@ final class NodeRules {
     Decision heartbeat(NodeHeartbeatRequest request, MetadataImage image, LeaderMemory memory, long now) {
         Node node = current(image, request.getNodeId(), request.getEpoch());
         Bounds.atMost("damaged replicas", request.getDamagedCount(), Bounds.MAX_DAMAGED);
+        int limit = replicaLimit(request.getMaxReplicas());
+        memory.reports().declared(node.id(), limit);
         memory.nodes().heard(node.id(), now);
         memory.reports()
                 .heard(
@@ -71,15 +78,35 @@ final class NodeRules {
                                 .collect(Collectors.toSet()),
                         request.getDiskUsedPercent(),
                         now);
-        NodeHeartbeatResponse answer = NodeHeartbeatResponse.getDefaultInstance();
-        return node.alive() ? Decision.unchanged(answer) : Decision.one(liveness(node, true), answer);
+        List<MetaRecord> records = new ArrayList<>();
+        if (!node.alive()) {
+            records.add(liveness(node, true).build());
+        }
+        if (recorded(limit, image) != node.maxReplicas()) { // it registered before the level was raised
+            records.add(MetaRecord.newBuilder()
+                    .setNodeLimitDeclared(
+                            NodeLimitDeclared.newBuilder().setId(node.id()).setMaxReplicas(limit))
+                    .build());
+        }
+        return new Decision(records, committed -> NodeHeartbeatResponse.getDefaultInstance());
     }
 
-    Decision drain(DrainNodeRequest request, MetadataImage image) {
+    private static int replicaLimit(int declared) {
+        Bounds.check(declared >= 0, "max_replicas must not be negative: " + declared);
+        return declared;
+    }
+
+    /** Older nodes would drop the limit while they replay, and their state would then differ from the others'. */
+    private static int recorded(int limit, MetadataImage image) {
+        return image.featureLevel() >= FeatureLevel.INTEGRITY ? limit : 0;
+    }
+
+    Decision drain(DrainNodeRequest request, MetadataImage image, NodeReports reports) {
         Node node = known(image, request.getNodeId());
         boolean draining = !request.getUndo();
         if (draining) {
             checkThereIsRoom(image, node.id());
+            Repair.checkCapacityForDrain(image, reports, node.id());
         }
         DrainNodeResponse answer = DrainNodeResponse.newBuilder()
                 .setPartitionsLeft(replicasOn(image, node.id()))

@@ -18,6 +18,7 @@ import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Rebuild;
 import io.raftmq.meta.placement.Repair;
+import io.raftmq.meta.placement.ReplicaCapacity;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionTargeted;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 
 /** Decides about partitions: moves, and what their leaders report. */
 final class PartitionRules {
-    Decision move(MovePartitionRequest request, MetadataImage image) {
+    Decision move(MovePartitionRequest request, MetadataImage image, NodeReports reports) {
         Topic topic = image.topic(request.getTopic())
                 .orElseThrow(() ->
                         new MetaException(ErrorCode.UNKNOWN_TOPIC, "no topic " + Bounds.quoted(request.getTopic())));
@@ -53,6 +54,7 @@ final class PartitionRules {
         if (targets.stream().distinct().count() < targets.size()) {
             throw new MetaException(ErrorCode.INVALID_PLACEMENT, "a node is named twice");
         }
+        new ReplicaCapacity(image, reports).checkMove(topic.name(), partition, targets);
         boolean cancelled = targets.isEmpty();
         int wanted =
                 Math.min(topic.config().replicationFactor(), partition.goal().size());

@@ -79,6 +79,10 @@ final class Replay {
                 boolean draining = record.getNodeDrainingChanged().getDraining();
                 changeNode(record.getNodeDrainingChanged().getId(), node -> node.withDraining(draining));
             }
+            case NODE_LIMIT_DECLARED -> {
+                int limit = record.getNodeLimitDeclared().getMaxReplicas();
+                changeNode(record.getNodeLimitDeclared().getId(), node -> node.withMaxReplicas(limit));
+            }
             case NODE_REMOVED -> draft.nodes().remove(record.getNodeRemoved().getId());
             case TOPIC_CREATED ->
                 create(

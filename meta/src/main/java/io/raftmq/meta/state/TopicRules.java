@@ -127,9 +127,11 @@ final class TopicRules {
     }
 
     private static List<ReplicaList> place(Topic topic, int first, int count, int replicas, Placer placer) {
+        String refusal = "topic " + topic.name() + (first == 0 ? " cannot be created with " : " cannot grow to ")
+                + (first + count) + " partitions";
         List<ReplicaList> placed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            placed.add(NodeValues.list(placer.place(topic.group(first + i), replicas)));
+            placed.add(NodeValues.list(placer.place(topic.group(first + i), replicas, refusal)));
         }
         return placed;
     }

@@ -37,7 +37,7 @@ class PlacerTest {
                     return node == full;
                 }
             };
-            assertThat(new Placer(world.image, reports).place(new GroupId(2, 0), 3))
+            assertThat(new Placer(world.image, reports).place(new GroupId(2, 0), 3, "no topic"))
                     .as("a new partition")
                     .extracting(Replica::node)
                     .doesNotContain(full);
