@@ -28,7 +28,6 @@ class EmptyNodeTest {
     void anEmptyNodeBesideTheLastSurvivorSaysThatTheClusterExists() throws Exception {
         try (Trio trio = Trio.start(dir, Map.of("shutdown.transfer", "0s"))) {
             BrokerConfig old = trio.node(1).view().config();
-            String cluster = trio.node(3).view().meta().image().clusterId();
             trio.stop(1);
             trio.stop(2);
             int http = Nodes.freePort();
@@ -49,8 +48,7 @@ class EmptyNodeTest {
                 Nodes.await("the reason", () -> {
                     String why = whyNotReady(http);
                     assertThat(why).doesNotContain("is new");
-                    return why.contains(
-                            "the nodes [3] belong to cluster " + cluster + ", which has no metadata leader");
+                    return why.contains("the nodes [3] belong to an existing cluster, which has no metadata leader");
                 });
             } finally {
                 starter.shutdownNow();

@@ -149,17 +149,16 @@ public final class ClusterEntry {
                 why = why.isEmpty() ? refused : why;
             }
         }
-        waitFor(why.isEmpty() ? noLeader(join) : why);
+        waitFor(why.isEmpty() ? noLeader() : why);
     }
 
-    private String noLeader(BootstrapStep.Join join) {
+    private String noLeader() {
         List<Integer> members = lastAnswers.values().stream()
                 .filter(PeerIdentity::formed)
                 .map(PeerIdentity::nodeId)
                 .sorted()
                 .toList();
-        return "the nodes " + members + " belong to cluster " + join.clusterId()
-                + ", which has no metadata leader: waiting"
+        return "the nodes " + members + " belong to an existing cluster, which has no metadata leader: waiting"
                 + " for a majority of its old nodes. Keep their data directories: empty nodes cannot replace them";
     }
 
