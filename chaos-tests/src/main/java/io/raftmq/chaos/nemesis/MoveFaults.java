@@ -39,8 +39,23 @@ final class MoveFaults {
         trips.forEach(Trip::awaitHome);
     }
 
+    /** A replica of each partition moves away while another fault takes nodes down, and back while those restart. */
+    void awayAndBackAround(List<BulkPartition> partitions, Random random, Runnable fault) {
+        List<Trip> trips = new ArrayList<>();
+        for (BulkPartition partition : partitions) {
+            trips.add(new Trip(FaultKind.MOVE_BACK, partition, partition.voters(), 1, random));
+        }
+        trips.forEach(Trip::leave);
+        fault.run();
+        for (Trip trip : trips) {
+            trip.awaitErased();
+            trip.comeBack();
+        }
+        trips.forEach(Trip::awaitHome);
+    }
+
     /**
-     * The same while a follower is down and misses both changes. It returns when the leader is killed during the copy back: it and
+     * A replica moves away and back while a follower is down and misses both changes. It returns when the leader is killed during the copy back: it and
      * the half-filled replica are then a majority of the old configuration, and both lack acknowledged messages.
      */
     void awayAndBackDegraded(BulkPartition partition, Random random) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +17,15 @@ import java.util.function.Consumer;
  * for a time. What is drawn is the partition and the roles; which nodes have them follows from who leads at that moment.
  */
 public final class ReplicationNemesis {
+    /** These leave the other partitions free to move meanwhile. Where a disk is lost, the cluster moves them itself. */
+    private static final Set<FaultKind> WITH_MOVES = Set.of(
+            FaultKind.KILL_LEADER,
+            FaultKind.NODE_DOWN,
+            FaultKind.LAGGING_MAJORITY,
+            FaultKind.STALE_VOTER,
+            FaultKind.MOVE_BACK_DEGRADED,
+            FaultKind.DISK_HANG);
+
     private final Nodes nodes;
     private final FaultLog log;
     private final List<BulkPartition> partitions = new ArrayList<>();
@@ -58,6 +68,14 @@ public final class ReplicationNemesis {
     private void inject(FaultKind kind, Random random) {
         List<BulkPartition> drawn = new ArrayList<>(partitions);
         Collections.shuffle(drawn, random);
+        if (WITH_MOVES.contains(kind) && nodes.up().size() >= FaultKind.MOVE_BACK.leastNodes()) {
+            moves.awayAndBackAround(drawn.subList(1, drawn.size()), random, () -> inject(kind, drawn, random));
+        } else {
+            inject(kind, drawn, random);
+        }
+    }
+
+    private void inject(FaultKind kind, List<BulkPartition> drawn, Random random) {
         BulkPartition first = drawn.get(0);
         switch (kind) {
             case KILL_LEADER -> outages.killLeader(first);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Large replicas that move, lag, rot and lose their disks while leaders are killed. Without root no disk hangs. */
 class ReplicationIT {
     /** The faults of one strike of each kind. */
-    private static final int ONE_TURN = 25;
+    private static final int ONE_TURN = 37;
 
     private static final SharedSchedule LARGE_LOGS = new SharedSchedule(
             "replication",
