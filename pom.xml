@@ -67,6 +67,14 @@
       junit.jupiter.execution.timeout.threaddump.enabled=true
     </test.limits>
     <test.jvm.seconds>1800</test.jvm.seconds>
+    <!-- Test JVMs are short-lived and share the cores with the nodes that they start: the C2 JIT does not pay off. -->
+    <test.jvm.jit>-XX:TieredStopAtLevel=1</test.jvm.jit>
+    <!-- Set by JaCoCo in the profile "coverage". -->
+    <jacoco.args />
+
+    <!-- The JUnit tags that Surefire runs. The default is the first tier; see CONTRIBUTING.md. -->
+    <test.tags>!cluster</test.tags>
+    <test.surefire.skip>${skipTests}</test.surefire.skip>
     <!-- Failsafe does not know -DskipTests, and would run the chaos suite for who only wants the jars. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -284,23 +292,6 @@
             <release>17</release>
             <showWarnings>true</showWarnings>
             <fork>false</fork>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -308,7 +299,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.args} ${test.jvm.flags}</argLine>
+            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags}</argLine>
+            <groups>${test.tags}</groups>
+            <skipTests>${test.surefire.skip}</skipTests>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>${test.limits}</configurationParameters>
@@ -321,7 +314,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.flags}</argLine>
+            <argLine>${test.jvm.jit} ${test.jvm.flags}</argLine>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>${test.limits}</configurationParameters>
@@ -346,91 +339,232 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <dependencyConvergence />
-                <bannedDependencies>
-                  <excludes>
-                    <!-- Deserialises arbitrary classes from the network: never on our class path. -->
-                    <exclude>com.alipay.sofa:hessian</exclude>
-                    <exclude>com.caucho:hessian</exclude>
-                    <exclude>com.lmax:disruptor</exclude>
-                    <exclude>log4j:log4j</exclude>
-                    <exclude>commons-logging:commons-logging</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless.version}</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/main/java/**/*.java</include>
-              <include>src/test/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-            <removeUnusedImports />
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <version>${jacoco.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-            <configuration>
-              <propertyName>jacoco.args</propertyName>
-              <includes>
-                <include>io.raftmq.*</include>
-              </includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Dependency rules, formatting and Error Prone; NullAway for main sources. A build that only wants the jars
+           (-Dmaven.test.skip=true, as the scripts in deploy run it) neither runs nor downloads these tools. -->
+      <id>static-analysis</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.*</errorprone.plugin>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${errorprone.plugin}</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                    </compilerArgs>
+                    <annotationProcessorPaths combine.children="append">
+                      <path>
+                        <groupId>com.uber.nullaway</groupId>
+                        <artifactId>nullaway</artifactId>
+                        <version>${nullaway.version}</version>
+                      </path>
+                    </annotationProcessorPaths>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <dependencyConvergence />
+                    <bannedDependencies>
+                      <excludes>
+                        <!-- Deserialises arbitrary classes from the network: never on our class path. -->
+                        <exclude>com.alipay.sofa:hessian</exclude>
+                        <exclude>com.caucho:hessian</exclude>
+                        <exclude>com.lmax:disruptor</exclude>
+                        <exclude>log4j:log4j</exclude>
+                        <exclude>commons-logging:commons-logging</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>${spotless.version}</version>
+            <configuration>
+              <java>
+                <includes>
+                  <include>src/main/java/**/*.java</include>
+                  <include>src/test/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>${palantir.version}</version>
+                </palantirJavaFormat>
+                <removeUnusedImports />
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The second tier. chaos-tests adds its integration tests to it. -->
+      <id>cluster</id>
+      <properties>
+        <test.tags>cluster</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The third tier: only the fault schedules of chaos-tests. -->
+      <id>chaos</id>
+      <properties>
+        <test.surefire.skip>true</test.surefire.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All tiers, with long counts. chaos-tests adds those of the fault schedules. -->
+      <id>soak</id>
+      <properties>
+        <test.tags />
+        <test.jvm.jit />
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <log.crashes>200000</log.crashes>
+                  <state.damages>2000</state.damages>
+                  <fuzz.percent>100</fuzz.percent>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs whatever its tier. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags />
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs tests on the classes of the previous build, without compiling or checking the sources again. -->
+      <id>prebuilt</id>
+      <properties>
+        <protoc.skip>true</protoc.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes a coverage report to each module's target/site/jacoco. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.args</propertyName>
+                  <includes>
+                    <include>io.raftmq.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,8 +11,14 @@
   <description>Real clusters, real faults, recorded histories and the checkers that judge them.</description>
 
   <properties>
-    <!-- The schedules of faults alone may take 24 minutes on a slow machine. -->
+    <!-- The time limits of the fault schedules add up to more than the default. -->
     <test.jvm.seconds>3600</test.jvm.seconds>
+
+    <!-- Which integration tests each tier runs: one failover, then all others but the fault schedules, then those. -->
+    <it.failover>**/FailoverIT.java</it.failover>
+    <it.schedules>**/soak/*IT.java, **/ReplicationIT.java</it.schedules>
+    <it.includes>${it.failover}</it.includes>
+    <it.excludes>**/*$*</it.excludes>
   </properties>
 
   <dependencies>
@@ -95,6 +101,12 @@
           </execution>
         </executions>
         <configuration>
+          <includes>
+            <include>${it.includes}</include>
+          </includes>
+          <excludes>
+            <exclude>${it.excludes}</exclude>
+          </excludes>
           <systemPropertyVariables>
             <raftmq.deploy>${project.basedir}/../deploy</raftmq.deploy>
           </systemPropertyVariables>
@@ -140,11 +152,25 @@
       </dependencies>
     </profile>
     <profile>
+      <id>cluster</id>
+      <properties>
+        <it.includes>**/*IT.java</it.includes>
+        <it.excludes>${it.failover}, ${it.schedules}</it.excludes>
+      </properties>
+    </profile>
+    <profile>
+      <id>chaos</id>
+      <properties>
+        <it.includes>${it.schedules}</it.includes>
+      </properties>
+    </profile>
+    <profile>
       <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/CHAOS.md):
            mvn -Psoak -pl chaos-tests -am verify -Dit.test='SemanticsIT,MembershipIT' -Dchaos.report=DIR -->
       <id>soak</id>
       <properties>
         <test.jvm.seconds>172800</test.jvm.seconds>
+        <it.includes>**/*IT.java</it.includes>
         <chaos.report>${project.build.directory}/chaos</chaos.report>
       </properties>
       <build>
@@ -160,6 +186,10 @@
                 <chaos.minutes>1440</chaos.minutes>
                 <chaos.membership.faults>300</chaos.membership.faults>
                 <chaos.membership.minutes>720</chaos.membership.minutes>
+                <chaos.replication.faults>300</chaos.replication.faults>
+                <chaos.replication.minutes>720</chaos.replication.minutes>
+                <chaos.power.faults>20</chaos.power.faults>
+                <chaos.disks.faults>10</chaos.disks.faults>
               </systemPropertyVariables>
             </configuration>
           </plugin>

@@ -38,10 +38,12 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and their permissions on three nodes that ask everybody who he is. */
+@Tag("cluster")
 class AccessTest {
     private static final char[] PASSWORD = "correct horse".toCharArray();
     private static final User.Grants BILLING =

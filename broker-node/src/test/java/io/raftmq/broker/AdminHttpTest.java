@@ -22,10 +22,12 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a whole node shows its operators over HTTP. */
+@Tag("cluster")
 class AdminHttpTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit

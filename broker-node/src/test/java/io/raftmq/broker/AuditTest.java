@@ -28,10 +28,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The loss audit, and interceptors, on three nodes whose leader goes while messages are sent. */
+@Tag("cluster")
 class AuditTest {
     @TempDir
     Path dir;

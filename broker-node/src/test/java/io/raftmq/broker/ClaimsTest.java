@@ -29,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Claims on three nodes, while the partition that holds them changes its leader. */
+@Tag("cluster")
 class ClaimsTest {
     private static final Duration LEASE = Duration.ofSeconds(60);
     private static final int KEYS = 30;

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and whole nodes over TLS: what comes through, and what who does not get on is told. */
+@Tag("cluster")
 class ClientTlsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit

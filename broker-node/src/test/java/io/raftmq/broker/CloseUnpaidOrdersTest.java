@@ -7,9 +7,11 @@ import io.raftmq.client.RaftMqClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class CloseUnpaidOrdersTest {
     @TempDir
     Path dir;

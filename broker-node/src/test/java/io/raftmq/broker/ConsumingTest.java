@@ -31,10 +31,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Receiving, acking and offsets through the wire of a whole node. */
+@Tag("cluster")
 class ConsumingTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit

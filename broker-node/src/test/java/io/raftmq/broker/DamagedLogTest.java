@@ -13,10 +13,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose log was damaged while it was stopped serves no damaged byte, and says what it found. */
+@Tag("cluster")
 class DamagedLogTest {
     private static final int MIB = 1 << 20;
 

@@ -36,10 +36,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retries and dead letters, through three nodes of which the leading one ends in the middle of it. */
+@Tag("cluster")
 class DeadLettersTest {
     private static final int MESSAGES = 300;
 

@@ -55,12 +55,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of a replica that this node's metadata has no place for, when that metadata is old. */
 @Timeout(120)
+@Tag("cluster")
 class ErasureTest {
     private static final int NODE = 1;
     private static final long EPOCH = 1;

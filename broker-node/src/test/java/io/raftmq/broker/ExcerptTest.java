@@ -42,12 +42,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who leases a little of a large batch is sent that little, through the wire of a whole node. */
+@Tag("cluster")
 class ExcerptTest {
     private static final int BODY = 2_000;
     private static final int BATCH = 100;

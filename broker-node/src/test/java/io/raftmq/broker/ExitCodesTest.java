@@ -18,10 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a broker process ends that cannot start: its exit code, and what it tells its operator. */
+@Tag("cluster")
 class ExitCodesTest {
     private static final int PATIENCE_SECONDS = 60;
 

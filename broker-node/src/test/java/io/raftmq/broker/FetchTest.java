@@ -21,10 +21,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** FETCH through a whole node: what comes back is what was sent, byte for byte, whatever its size. */
+@Tag("cluster")
 class FetchTest {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;

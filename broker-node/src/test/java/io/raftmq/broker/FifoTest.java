@@ -23,10 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Message groups, from producers to listeners, on three nodes, while the partition's leader goes away. */
+@Tag("cluster")
 class FifoTest {
     private static final int LANES = 20;
     private static final int MESSAGES_EACH = 60;

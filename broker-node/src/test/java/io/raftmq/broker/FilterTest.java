@@ -32,10 +32,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Filters on three nodes: only what passes leaves the broker, and no message that passes is missed when leaders go. */
+@Tag("cluster")
 class FilterTest {
     private static final int MESSAGES = 3_000;
     private static final Duration WAIT = Duration.ofMillis(500);

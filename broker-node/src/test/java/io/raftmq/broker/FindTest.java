@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stored messages are found by key, by unique id and by time, by the next leader too. */
+@Tag("cluster")
 class FindTest {
     private static final int MESSAGES = 2_000;
 

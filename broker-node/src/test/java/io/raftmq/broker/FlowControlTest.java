@@ -33,10 +33,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Quotas from the command to the bucket on three nodes, one of which goes. */
+@Tag("cluster")
 class FlowControlTest {
     @TempDir
     Path dir;

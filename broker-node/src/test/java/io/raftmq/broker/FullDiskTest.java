@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log at its bound: sends are refused for a while, everything else goes on, and nothing stops for good. */
+@Tag("cluster")
 class FullDiskTest {
     private static final int MIB = 1 << 20;
     private static final int REFUSALS = 50;

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old messages are held back while others send, and come all the same, whether their reader would wait for news or not. */
+@Tag("cluster")
 class GivingWayTest {
     private static final Map<String, String> ALWAYS_TOO_BUSY = Map.of("catch-up.cpu.percent", "1");
 

@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A topic gets more partitions while a group is subscribed to it that consumes only what is new. */
+@Tag("cluster")
 class GrownTopicTest {
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
 

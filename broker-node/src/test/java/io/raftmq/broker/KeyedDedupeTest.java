@@ -27,10 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages sent again under their dedupe keys, by another producer and to another leader, on three nodes. */
+@Tag("cluster")
 class KeyedDedupeTest {
     private static final int KEYS = 60;
 

@@ -15,10 +15,12 @@ import io.raftmq.client.TopicSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic's limit of a message's size holds for each message of a batch, and harms none of its neighbours. */
+@Tag("cluster")
 class LargeMessagesTest {
     private static final int LIMIT = 2_048;
 

@@ -38,10 +38,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stories of messages, and redeliveries, on three nodes of which the leading one ends in the middle of it. */
+@Tag("cluster")
 class MessageStoriesTest {
     private static final int MESSAGES = 60;
 

@@ -23,10 +23,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alerts and dashboard ask for what a node exports. An alert that asks for anything else is silent for ever. */
+@Tag("cluster")
 class MonitoringTest {
     private static final Path FILES = Path.of("../deploy/monitoring");
 

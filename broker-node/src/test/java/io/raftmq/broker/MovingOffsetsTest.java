@@ -29,10 +29,12 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups whose subscriptions or offsets an operator changes while they consume. */
+@Tag("cluster")
 class MovingOffsetsTest {
     @TempDir
     Path dir;

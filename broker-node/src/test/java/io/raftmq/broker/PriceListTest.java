@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of a broadcast group does what it says. */
+@Tag("cluster")
 class PriceListTest {
     @Test
     void runs(@TempDir Path dir) throws Exception {

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica whose log was damaged is made anew from the others, without anyone's help and while the partition serves. */
+@Tag("cluster")
 class RebuildTest {
     @TempDir
     Path dir;

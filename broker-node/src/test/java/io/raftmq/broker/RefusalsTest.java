@@ -21,12 +21,14 @@ import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a whole node answers to requests that cannot be done: the right code, and it serves on. */
+@Tag("cluster")
 class RefusalsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit

@@ -31,10 +31,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests and their replies, through three nodes of which one may end at any time. */
+@Tag("cluster")
 class RequestReplyTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

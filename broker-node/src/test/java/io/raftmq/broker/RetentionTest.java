@@ -25,10 +25,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention through a whole node: old messages go, the disk gets their space back, and a restart agrees. */
+@Tag("cluster")
 class RetentionTest {
     private static final int MIB = 1 << 20;
 

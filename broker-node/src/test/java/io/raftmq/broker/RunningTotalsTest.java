@@ -9,10 +9,12 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicSettings;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of a stream consumer does what it says. */
+@Tag("cluster")
 class RunningTotalsTest {
     @Test
     void runs(@TempDir Path dir) throws Exception {

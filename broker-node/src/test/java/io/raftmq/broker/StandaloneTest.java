@@ -18,9 +18,11 @@ import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class StandaloneTest {
     @TempDir
     Path dir;

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A process that meets a fatal fault ends, whatever its threads are doing. */
+@Tag("cluster")
 class SuddenEndTest {
     private static final int PATIENCE_SECONDS = 60;
 

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention and damage where replicas must agree. */
+@Tag("cluster")
 class ThreeNodesLimitsTest {
     private static final int MIB = 1 << 20;
 

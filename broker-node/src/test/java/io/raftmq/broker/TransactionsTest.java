@@ -44,10 +44,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions through three nodes, of which the leader may end at any time. */
+@Tag("cluster")
 class TransactionsTest {
     /** Of a producer whose answer is not wanted. */
     private static final TransactionChecker NOBODY_KNOWS = question -> TransactionDecision.UNKNOWN;

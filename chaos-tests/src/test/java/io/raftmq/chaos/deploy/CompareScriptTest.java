@@ -10,11 +10,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bench/compare} with a script in the place of Java. */
+@Tag("cluster")
 class CompareScriptTest {
     /**
      * A load generator with a server of its own, as the pipe has. It takes a while to end, and leaves files that say

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.client.cli.RaftMqCli;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The measurements of {@code raftmq bench} that need a broker which really holds, claims and delivers again. */
+@Tag("cluster")
 class BenchTest {
     @Test
     void eachMeasuresWhatItSays(@TempDir Path dir) throws Exception {

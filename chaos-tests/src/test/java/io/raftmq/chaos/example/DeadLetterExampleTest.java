@@ -9,10 +9,12 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicSettings;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of retries and dead letters does what it says. */
+@Tag("cluster")
 class DeadLetterExampleTest {
     @Test
     void runs(@TempDir Path dir) throws Exception {

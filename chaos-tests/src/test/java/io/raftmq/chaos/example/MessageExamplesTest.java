@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of filters, message groups, claims and stories do what they say. */
+@Tag("cluster")
 class MessageExamplesTest {
     @Test
     void run(@TempDir Path dir) throws Exception {

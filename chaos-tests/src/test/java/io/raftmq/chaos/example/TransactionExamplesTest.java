@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of transactions and of requests with replies do what they say. */
+@Tag("cluster")
 class TransactionExamplesTest {
     @Test
     void run(@TempDir Path dir) throws Exception {

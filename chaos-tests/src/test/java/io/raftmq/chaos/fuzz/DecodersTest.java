@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DecodersTest {
     private static final long SEED = Long.getLong("fuzz.seed", 1);
 
+    /** The share of each target's inputs that is tried; {@code -Psoak} tries all. */
+    private static final long PERCENT = Long.getLong("fuzz.percent", 5);
+
     @ParameterizedTest
     @EnumSource
     @Timeout(value = 12, unit = TimeUnit.HOURS)
@@ -22,7 +25,7 @@ final class DecodersTest {
         for (byte[] seed : target.seeds()) {
             decode(target, decoder, seed, "a seed");
         }
-        long inputs = Long.getLong("fuzz.inputs", target.inputs);
+        long inputs = Long.getLong("fuzz.inputs", target.inputs * PERCENT / 100);
         Mutator mutator = new Mutator(new Random(SEED), target.seeds());
         long start = System.nanoTime();
         for (long i = 0; i < inputs; i++) {

@@ -34,7 +34,7 @@ enum FuzzTarget {
 
     private static final String JAZZERS_NAME = "fuzzerTestOneInput";
 
-    /** How many inputs each build tries. */
+    /** How many inputs the soak tries. */
     final int inputs;
 
     private final String className;

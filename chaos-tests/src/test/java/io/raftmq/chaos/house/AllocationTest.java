@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -17,6 +18,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /**
  * What the benchmarks allocate that lie among their modules' tests: times vary with the machine, bytes an operation hardly do.
  */
+@Tag("cluster")
 class AllocationTest {
     /** Bytes an operation, a fifth above what the first compiler measures, which leaves no allocation out. */
     private static final Map<String, Double> MOST = Map.of(

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Bytes through a relay: passed on, held in one direction, delivered late, reset. */
 @EnabledIf("addressesAreThere")
+@Tag("cluster")
 class NetworkTest {
     private static final int NODE = 1;
     private static final int PEER = 2;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The general checkers see each planted bug on three seeds, and nothing in the clean build on the same seeds. */
+@Tag("cluster")
 final class PlantedBugsTest {
     private static final long[] SEEDS = {101, 202_000, 303_000_000};
 

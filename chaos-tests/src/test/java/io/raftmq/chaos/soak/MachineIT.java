@@ -26,7 +26,7 @@ class MachineIT {
             3,
             List.of(POWER_CUT_ALL),
             List.of(WorkloadKind.LOG),
-            Integer.getInteger("chaos.power.faults", 20),
+            Integer.getInteger("chaos.power.faults", 5),
             1,
             Duration.ofMinutes(Integer.getInteger("chaos.power.minutes", 4)));
 
@@ -35,7 +35,7 @@ class MachineIT {
             3,
             List.of(DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW),
             List.of(WorkloadKind.LOG),
-            Integer.getInteger("chaos.disks.faults", 10),
+            Integer.getInteger("chaos.disks.faults", 8),
             1,
             Duration.ofMinutes(Integer.getInteger("chaos.disks.minutes", 4)));
 

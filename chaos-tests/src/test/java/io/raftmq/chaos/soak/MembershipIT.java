@@ -23,7 +23,7 @@ class MembershipIT {
             4,
             List.of(MOVE, KILL, MOVE, ISOLATE, TRANSFER, ONE_WAY),
             List.of(WorkloadKind.LOG, WorkloadKind.GROUP, WorkloadKind.METADATA),
-            Integer.getInteger("chaos.membership.faults", 30),
+            Integer.getInteger("chaos.membership.faults", 12),
             12,
             Duration.ofMinutes(Integer.getInteger("chaos.membership.minutes", 6)));
 

@@ -16,11 +16,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A large answer over a slow line takes longer than a broker may be silent. */
 @Timeout(60)
+@Tag("cluster")
 class SlowAnswerTest {
     private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final int PIECES = 30;

@@ -10,9 +10,11 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever is silent before TLS came about; a stopped process's system still takes connections. */
+@Tag("cluster")
 class TlsSilenceTest {
     @Test
     void othersAreAskedLongBeforeTheConnectionIsGivenUp() throws Exception {

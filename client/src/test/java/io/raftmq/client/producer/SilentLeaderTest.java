@@ -17,9 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaders that keep their connections and serve nothing, as stopped processes do. No timeout of the client helps here. */
+@Tag("cluster")
 class SilentLeaderTest {
     private static final Duration LONGER_THAN_THE_TEST = Duration.ofMinutes(5);
 

@@ -6,9 +6,11 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class EraseTest {
     private static final GroupId GROUP = new GroupId(1, 0);
     private static final GroupId NEIGHBOUR = new GroupId(1, 1);

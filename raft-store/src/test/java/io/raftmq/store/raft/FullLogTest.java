@@ -9,11 +9,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Appends wait where the log has no room left. */
+@Tag("cluster")
 class FullLogTest {
     private static final GroupId GROUP = new GroupId(1, 0);
     private static final int MIB = 1 << 20;

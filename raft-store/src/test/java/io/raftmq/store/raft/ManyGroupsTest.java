@@ -7,9 +7,11 @@ import io.raftmq.store.GroupOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class ManyGroupsTest {
     private static final int GROUPS = 64;
 

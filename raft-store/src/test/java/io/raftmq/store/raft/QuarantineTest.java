@@ -22,10 +22,12 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica whose disk contradicts itself takes no part, says so, and the group goes on without it. */
+@Tag("cluster")
 class QuarantineTest {
     private static final GroupId GROUP = new GroupId(1, 0);
 

@@ -8,10 +8,12 @@ import io.raftmq.store.state.RocksGroupState;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a replica does again after a restart: only what its flushed state lacks. */
+@Tag("cluster")
 class RestartTest {
     private static final GroupId GROUP = new GroupId(3, 1);
 

@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention is the log's first index; who joins after a trim gets the state, and all that was retained. */
+@Tag("cluster")
 class TrimTest {
     private static final GroupId GROUP = new GroupId(5, 2);
     private static final int ENTRIES = 3_000;

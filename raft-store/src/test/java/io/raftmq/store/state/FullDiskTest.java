@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a full disk does to the state: nothing is flushed until there is room, nothing is lost, and nothing ends of it. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class FullDiskTest {
     private static final GroupId GROUP = new GroupId(3, 1);
     private static final long PLENTY = 1L << 40;

@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** 64 groups on three nodes; the node that leads most of them fails, and each group must commit again. */
+@Tag("cluster")
 class FailoverTest {
     private static final int GROUPS = 64;
 

@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With JRaft's own replicators it is in {@link ReplicationTest}. */
+@Tag("cluster")
 class PayloadBypassTest {
     private static final long TERM = 7;
     private static final int ENOUGH_BYTES = 10;

@@ -11,9 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica that was a learner when it started, and votes now. */
+@Tag("cluster")
 class PromotedLearnerTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -15,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long group timers must not show: neither when a group begins, nor when it falls quiet, nor when a node comes back. */
+@Tag("cluster")
 class QuietGroupsTest {
     /** Well below the groups' own timers of 30 s, and above what a busy machine may need. */
     private static final Duration SOON = Duration.ofSeconds(15);
