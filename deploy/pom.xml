@@ -26,35 +26,23 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Every jar the scripts need, in target/lib. -->
-            <id>lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The scripts build when a source is newer than this file. -->
-            <id>stamp</id>
+            <!-- Every jar the scripts need, in target/lib. The scripts build when a source is newer than the file "built". -->
+            <id>lib</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
+                <copy todir="${project.build.directory}/lib" flatten="true">
+                  <restrict>
+                    <path refid="maven.runtime.classpath" />
+                    <name name="*.jar" />
+                  </restrict>
+                </copy>
                 <touch file="${project.build.directory}/built" />
               </target>
             </configuration>
