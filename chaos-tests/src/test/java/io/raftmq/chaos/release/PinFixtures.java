@@ -1,0 +1,75 @@
+package io.raftmq.chaos.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.wire.scram.ClusterKey;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes fixtures. Run by hand, one method at a time: see {@code src/test/releases/README.md}. */
+final class PinFixtures {
+    @TempDir
+    Path scratch;
+
+    /** Pins the samples that no release has. */
+    @Test
+    void unreleased() throws Exception {
+        for (Format format : Format.values()) {
+            Set<String> released = Release.releasedSamples(format);
+            if (format.deterministic || released.isEmpty()) {
+                Map<String, byte[]> samples = samples(format);
+                samples.keySet().removeAll(released);
+                Release.UNRELEASED.write(format, samples);
+            }
+        }
+    }
+
+    /** Pins all samples, and a cluster, as the release that {@code -Drelease} names. */
+    @Test
+    void release() throws Exception {
+        Release release =
+                new Release(Objects.requireNonNull(System.getProperty("release"), "-Drelease=NAME is missing"));
+        assertThat(release.directory()).as("a release is pinned once").doesNotExist();
+        assertThat(Instant.now())
+                .as("the clock, which libfaketime must set")
+                .isBetween(ClusterContent.WRITTEN, ClusterContent.WRITTEN.plus(Duration.ofDays(1)));
+        Path archive = cluster();
+        for (Format format : Format.values()) {
+            release.write(format, samples(format));
+            Release.UNRELEASED.write(format, Map.of());
+        }
+        Files.copy(archive, release.cluster());
+    }
+
+    private Map<String, byte[]> samples(Format format) throws Exception {
+        return new TreeMap<>(format.writer.write(Files.createDirectory(scratch.resolve(format.name()))));
+    }
+
+    /** Nodes 1 and 2 are archived after a clean shutdown. Node 3 is archived while it runs, as a crash would leave it. */
+    private Path cluster() throws Exception {
+        Path archive = scratch.resolve("cluster.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            try (ReleaseNodes nodes = new ReleaseNodes(scratch, Map.of("retention.check", "200ms"))) {
+                nodes.start();
+                try (RaftMqClient client = nodes.connect(ClusterKey.USER, ReleaseNodes.CLUSTER_KEY)) {
+                    ClusterContent.write(client);
+                }
+                Archive.add(scratch.resolve("n3"), zip);
+                assertThat(nodes.faults()).isEmpty();
+            }
+            Archive.add(scratch.resolve("n1"), zip);
+            Archive.add(scratch.resolve("n2"), zip);
+        }
+        return archive;
+    }
+}

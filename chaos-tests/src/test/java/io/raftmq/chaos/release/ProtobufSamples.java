@@ -1,0 +1,116 @@
+package io.raftmq.chaos.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftmq.client.wire.proto.Raftmq;
+import io.raftmq.client.wire.proto.RaftmqAccess;
+import io.raftmq.client.wire.proto.RaftmqBatch;
+import io.raftmq.client.wire.proto.RaftmqClaims;
+import io.raftmq.client.wire.proto.RaftmqDeadletter;
+import io.raftmq.client.wire.proto.RaftmqFilter;
+import io.raftmq.client.wire.proto.RaftmqHeld;
+import io.raftmq.client.wire.proto.RaftmqModes;
+import io.raftmq.client.wire.proto.RaftmqRetry;
+import io.raftmq.client.wire.proto.RaftmqStory;
+import io.raftmq.client.wire.proto.RaftmqTx;
+import io.raftmq.meta.proto.RaftmqMeta;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Samples of the Protobuf schemas of the client protocol and the metadata: for each field a message with only that field set,
+ * and for each enum constant its number. Every metadata record type is a field of {@code MetaRecord}.
+ */
+final class ProtobufSamples {
+    private final Map<String, DynamicMessage> fields = new TreeMap<>();
+    private final Map<String, Integer> constants = new TreeMap<>();
+
+    private ProtobufSamples() {
+        Stream.of(
+                        Raftmq.getDescriptor(),
+                        RaftmqAccess.getDescriptor(),
+                        RaftmqBatch.getDescriptor(),
+                        RaftmqClaims.getDescriptor(),
+                        RaftmqDeadletter.getDescriptor(),
+                        RaftmqFilter.getDescriptor(),
+                        RaftmqHeld.getDescriptor(),
+                        RaftmqModes.getDescriptor(),
+                        RaftmqRetry.getDescriptor(),
+                        RaftmqStory.getDescriptor(),
+                        RaftmqTx.getDescriptor(),
+                        RaftmqMeta.getDescriptor())
+                .forEach(this::add);
+    }
+
+    static Map<String, byte[]> write() {
+        ProtobufSamples schema = new ProtobufSamples();
+        Map<String, byte[]> samples = new TreeMap<>();
+        schema.fields.forEach((name, message) -> samples.put(name, message.toByteArray()));
+        schema.constants.forEach((name, number) ->
+                samples.put(name, ByteBuffer.allocate(4).putInt(number).array()));
+        return samples;
+    }
+
+    static void verify(Map<String, byte[]> stored) throws InvalidProtocolBufferException {
+        ProtobufSamples schema = new ProtobufSamples();
+        for (Map.Entry<String, byte[]> sample : stored.entrySet()) {
+            String name = sample.getKey();
+            DynamicMessage expected = schema.fields.get(name);
+            if (expected == null) {
+                assertThat(schema.constants.get(name))
+                        .as(name)
+                        .isEqualTo(ByteBuffer.wrap(sample.getValue()).getInt());
+            } else {
+                assertThat(DynamicMessage.parseFrom(expected.getDescriptorForType(), sample.getValue()))
+                        .as(name)
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    private void add(FileDescriptor file) {
+        file.getDependencies().forEach(this::add);
+        file.getMessageTypes().forEach(this::add);
+        file.getEnumTypes().forEach(this::add);
+    }
+
+    private void add(Descriptor type) {
+        for (FieldDescriptor field : type.getFields()) {
+            Object value = field.isRepeated() ? List.of(value(field), value(field)) : value(field);
+            fields.put(
+                    field.getFullName(),
+                    DynamicMessage.newBuilder(type).setField(field, value).build());
+        }
+        type.getNestedTypes().forEach(this::add);
+        type.getEnumTypes().forEach(this::add);
+    }
+
+    private void add(EnumDescriptor type) {
+        type.getValues().forEach(constant -> constants.put(constant.getFullName(), constant.getNumber()));
+    }
+
+    /** The numbers are such that the plain, zigzag and fixed encodings differ, as do 32 and 64 bits. */
+    private static Object value(FieldDescriptor field) {
+        return switch (field.getJavaType()) {
+            case INT -> Integer.valueOf(300);
+            case LONG -> Long.valueOf(1L << 40);
+            case FLOAT -> Float.valueOf(1.5f);
+            case DOUBLE -> Double.valueOf(1.5);
+            case BOOLEAN -> true;
+            case STRING -> "text";
+            case BYTE_STRING -> ByteString.copyFrom(new byte[] {-1});
+            case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(1);
+            case MESSAGE -> DynamicMessage.getDefaultInstance(field.getMessageType());
+        };
+    }
+}

@@ -1,0 +1,79 @@
+package io.raftmq.chaos.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The fixtures of one release: a directory with a file for each format, in which each line is a sample's name and its hex bytes. */
+record Release(String name) {
+    /** Holds only the samples that no release has yet. */
+    static final Release UNRELEASED = new Release("unreleased");
+
+    private static final Path ROOT = Path.of("src/test/releases");
+
+    /** Those that were released, without {@link #UNRELEASED}. */
+    static List<Release> released() throws IOException {
+        try (Stream<Path> directories = Files.list(ROOT)) {
+            return directories
+                    .filter(Files::isDirectory)
+                    .sorted()
+                    .map(directory -> new Release(directory.getFileName().toString()))
+                    .filter(release -> !release.equals(UNRELEASED))
+                    .toList();
+        }
+    }
+
+    /** The names of a format's samples in all releases. */
+    static Set<String> releasedSamples(Format format) throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (Release release : released()) {
+            names.addAll(release.read(format).keySet());
+        }
+        return names;
+    }
+
+    Path directory() {
+        return ROOT.resolve(name);
+    }
+
+    /** The archive of a three-node cluster's data directories. */
+    Path cluster() {
+        return directory().resolve("cluster.zip");
+    }
+
+    /** Empty if the release does not have the format. */
+    Map<String, byte[]> read(Format format) throws IOException {
+        Map<String, byte[]> samples = new TreeMap<>();
+        Path file = directory().resolve(format.fileName());
+        if (Files.exists(file)) {
+            for (String line : Files.readAllLines(file)) {
+                String[] nameAndBytes = line.split("=", 2);
+                samples.put(nameAndBytes[0], HexFormat.of().parseHex(nameAndBytes[1]));
+            }
+        }
+        return samples;
+    }
+
+    void write(Format format, Map<String, byte[]> samples) throws IOException {
+        Path file = directory().resolve(format.fileName());
+        if (samples.isEmpty()) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        StringBuilder text = new StringBuilder();
+        new TreeMap<>(samples)
+                .forEach((sample, bytes) -> text.append(sample)
+                        .append('=')
+                        .append(HexFormat.of().formatHex(bytes))
+                        .append('\n'));
+        Files.createDirectories(directory());
+        Files.writeString(file, text);
+    }
+}

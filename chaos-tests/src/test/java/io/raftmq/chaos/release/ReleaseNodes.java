@@ -1,0 +1,139 @@
+package io.raftmq.chaos.release;
+
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.ConfigException;
+import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.FreePorts;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.RaftMqClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/**
+ * Three nodes in this process, on the directories {@code n1} to {@code n3}. A Raft address is part of the stored
+ * configurations and cannot change, so each node has a loopback address of its own that other programs are unlikely to use.
+ * Client ports are chosen at each start.
+ */
+final class ReleaseNodes implements AutoCloseable {
+    static final List<Integer> IDS = List.of(1, 2, 3);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    static final String CLUSTER_KEY = "the-cluster-key-of-these-test-nodes";
+
+    /** Below the ports that the kernel and the other tests hand out. */
+    private static final int RAFT_PORT = 9_457;
+
+    private final Map<Integer, BrokerNode> nodes = new TreeMap<>();
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+    private final int clientPort = FreePorts.base();
+
+    ReleaseNodes(Path directory, Map<String, String> more) throws ConfigException, IOException {
+        Path keyFile = Files.writeString(directory.resolve("key"), CLUSTER_KEY);
+        Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
+        String initial = IDS.stream()
+                .map(id -> id + "@" + host(id) + ":" + RAFT_PORT + ":" + clientPort)
+                .collect(Collectors.joining(","));
+        for (int id : IDS) {
+            Map<String, String> settings = new HashMap<>(more);
+            settings.put("node.id", Integer.toString(id));
+            settings.put("data.dir", directory.resolve("n" + id).toString());
+            settings.put("listen.host", host(id));
+            settings.put("raft.port", Integer.toString(RAFT_PORT));
+            settings.put("client.port", Integer.toString(clientPort));
+            settings.put("http.port", "-1");
+            settings.put("cluster.initial", initial);
+            // Connections to any loopback address come from this one.
+            settings.put("cluster.join-from", "127.0.0.1");
+            settings.put("access", "require");
+            settings.put("access.key-file", keyFile.toString());
+            settings.put("log.segment.bytes", "16MiB");
+            settings.put("log.spare.bytes", "0");
+            // A full build machine must not make the nodes trim the messages or refuse sends.
+            settings.put("disk.trim.percent", "99");
+            settings.put("disk.refuse.percent", "100");
+            settings.put("node.loops", "1");
+            settings.put("shutdown.transfer", "1s");
+            nodes.put(
+                    id,
+                    new BrokerNode(
+                            BrokerConfig.of(settings, Map.of()),
+                            (what, cause) -> faults.add(what + ": " + cause),
+                            faults::add));
+        }
+    }
+
+    /** Returns when all nodes are ready. */
+    void start() throws InterruptedException, ExecutionException {
+        // Another build on this machine may be running the same test.
+        Deadline.await(
+                PATIENCE,
+                () -> IDS.stream().allMatch(ReleaseNodes::raftAddressIsFree),
+                () -> "port " + RAFT_PORT + " to be free on " + host(1) + " to " + host(3));
+        ExecutorService starters = Executors.newCachedThreadPool();
+        try {
+            List<Future<?>> started = new ArrayList<>();
+            for (BrokerNode node : nodes.values()) {
+                started.add(starters.submit(() -> {
+                    node.start();
+                    return node;
+                }));
+            }
+            for (Future<?> node : started) {
+                node.get();
+            }
+        } finally {
+            starters.shutdownNow();
+        }
+        nodes.forEach((id, node) -> Deadline.await(
+                PATIENCE,
+                () -> node.view().notReadyBecause().isEmpty(),
+                () -> "node " + id + " to be ready: " + node.view().notReadyBecause()));
+    }
+
+    RaftMqClient connect(String user, String password) {
+        String bootstrap = IDS.stream().map(id -> host(id) + ":" + clientPort).collect(Collectors.joining(","));
+        return RaftMqClient.connect(ClientOptions.builder(bootstrap)
+                .credentials(user, password.toCharArray())
+                .build());
+    }
+
+    /** What a node reported as fatal. */
+    List<String> faults() {
+        return List.copyOf(faults);
+    }
+
+    private static String host(int id) {
+        return "127.94.57." + id;
+    }
+
+    private static boolean raftAddressIsFree(int id) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(host(id), RAFT_PORT));
+            return true;
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        nodes.values().forEach(BrokerNode::close);
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftmq.chaos.release;
+
+import static io.raftmq.chaos.release.ClusterContent.MESSAGES;
+import static io.raftmq.chaos.release.ClusterContent.SHARED_GROUP;
+import static io.raftmq.chaos.release.ClusterContent.TRIMMED;
+import static io.raftmq.chaos.release.ClusterContent.WORK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClaimStatus;
+import io.raftmq.client.DeadLetter;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.MessageQuery;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.OpenTransaction;
+import io.raftmq.client.PendingTimer;
+import io.raftmq.client.Producer;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TransactionDecision;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Today's nodes open the data directories that a release's cluster left, find all of {@link ClusterContent}, and carry on. */
+@Tag("cluster")
+final class ReleasedClusterTest {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @ParameterizedTest
+    @MethodSource("io.raftmq.chaos.release.Release#released")
+    void everyReplicaHoldsWhatTheReleaseStored(Release release) throws Exception {
+        Archive.extract(release.cluster(), directory);
+        // A rebuild from the other replicas would hide one that cannot be read.
+        Map<String, String> settings = Map.of("partition.rebuild-after", "1h");
+        try (ReleaseNodes nodes = new ReleaseNodes(directory, settings)) {
+            nodes.start();
+            try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
+                findMetadata(client.admin());
+                for (int node : ReleaseNodes.IDS) {
+                    lead(client.admin(), MESSAGES, node);
+                    findMessages(client);
+                    lead(client.admin(), WORK, node);
+                    findGroup(client);
+                    lead(client.admin(), TRIMMED, node);
+                    findTrimmed(client);
+                }
+                carryOnSending(client);
+                carryOnConsuming(client);
+            }
+            assertThat(nodes.faults()).isEmpty();
+        }
+    }
+
+    private static void findMetadata(Admin admin) {
+        assertThat(admin.listTopics()).containsExactlyInAnyOrder(MESSAGES.topic(), WORK.topic(), TRIMMED.topic());
+        assertThat(admin.describeTopic(TRIMMED.topic()).orElseThrow().settings().retentionBytes())
+                .isEqualTo(5_000);
+        assertThat(admin.listUsers()).containsExactlyInAnyOrder(ClusterContent.ADMINISTRATOR, ClusterContent.SENDER);
+        assertThat(admin.listQuotas()).containsExactly(ClusterContent.QUOTA);
+        GroupDescription group = admin.describeGroup(SHARED_GROUP).orElseThrow();
+        assertThat(group.subscriptions()).containsOnlyKeys(WORK.topic());
+        assertThat(group.settings().maxAttempts()).isEqualTo(7);
+    }
+
+    private static void findMessages(RaftMqClient client) {
+        List<MessageView> messages = read(client, MESSAGES);
+        assertThat(messages).extracting(MessageView::bodyAsString).isEqualTo(ClusterContent.BODIES);
+        assertThat(messages.get(1))
+                .extracting(
+                        MessageView::tag,
+                        MessageView::keys,
+                        MessageView::uniqueId,
+                        MessageView::properties,
+                        MessageView::flag)
+                .containsExactly("paid", List.of("order-1"), "unique-1", Map.of("region", "EU"), 9);
+        assertThat(messages.get(2).messageGroup()).isEqualTo("customer-7");
+        assertThat(messages.get(3).priority()).isEqualTo(5);
+        Admin admin = client.admin();
+        assertThat(admin.find(MessageQuery.byKey(MESSAGES.topic(), "order-1")))
+                .extracting(MessageView::offset)
+                .containsExactly(1L);
+        assertThat(admin.timers(MESSAGES, null, 10))
+                .extracting(PendingTimer::deliverAt)
+                .containsExactly(ClusterContent.FAR_TIMER);
+        assertThat(admin.openTransactions(MESSAGES.topic(), ClusterContent.PRODUCER_GROUP, 10))
+                .hasSize(1);
+        try (PullConsumer consumer = client.pullConsumer(
+                PullConsumerOptions.builder().group(ClusterContent.PULL_GROUP).build())) {
+            assertThat(consumer.committed(MESSAGES)).hasValue(ClusterContent.PULL_OFFSET);
+        }
+    }
+
+    private static void findGroup(RaftMqClient client) {
+        assertThat(client.admin().groupProgress(SHARED_GROUP, WORK.topic()))
+                .extracting(
+                        GroupDescription.Progress::offset,
+                        GroupDescription.Progress::endOffset,
+                        GroupDescription.Progress::outstanding)
+                .containsExactly(tuple(5L, 6L, 3L));
+        assertThat(client.admin()
+                        .deadLetters(SHARED_GROUP, DeadLetterFilter.all(), null, 10)
+                        .letters())
+                .extracting(
+                        DeadLetter::reason,
+                        DeadLetter::note,
+                        letter -> Objects.requireNonNull(letter.message()).bodyAsString())
+                .containsExactly(tuple(DeadLetter.Reason.REJECTED, "no stock", "dead letter"));
+        assertThat(client.claims().look(ClusterContent.CLAIM).status()).isEqualTo(ClaimStatus.SUCCEEDED);
+    }
+
+    private static void findTrimmed(RaftMqClient client) {
+        List<MessageView> messages = read(client, TRIMMED);
+        assertThat(messages)
+                .hasSizeBetween(1, ClusterContent.TRIMMED_MESSAGES / 2)
+                .allSatisfy(message ->
+                        assertThat(message.bodyAsString()).isEqualTo(ClusterContent.COMPRESSIBLE + message.offset()));
+        assertThat(messages.get(messages.size() - 1).offset()).isEqualTo(ClusterContent.TRIMMED_MESSAGES - 1);
+    }
+
+    private static void carryOnSending(RaftMqClient client) {
+        Admin admin = client.admin();
+        OpenTransaction open = admin.openTransactions(MESSAGES.topic(), ClusterContent.PRODUCER_GROUP, 10)
+                .get(0);
+        admin.resolveTransaction(open.id(), TransactionDecision.COMMIT);
+        try (Producer producer = client.producer()) {
+            assertThat(producer.send(ClusterContent.message("again")
+                                    .dedupeKey("order-1")
+                                    .build())
+                            .duplicate())
+                    .isTrue();
+            producer.send(ClusterContent.message("new").build());
+        }
+        assertThat(read(client, MESSAGES).stream().skip(ClusterContent.BODIES.size()))
+                .extracting(MessageView::bodyAsString)
+                .containsExactly("transaction open", "new");
+    }
+
+    private static void carryOnConsuming(RaftMqClient client) {
+        try (SimpleConsumer consumer = ClusterContent.sharedConsumer(client)) {
+            assertThat(ClusterContent.receive(consumer, 2))
+                    .extracting(MessageView::bodyAsString, MessageView::attempt)
+                    .containsExactlyInAnyOrder(tuple("retry now", 2), tuple("never delivered", 1));
+            assertThat(client.admin().resendDeadLetters(SHARED_GROUP, DeadLetterFilter.all()))
+                    .isOne();
+            assertThat(ClusterContent.receive(consumer, 1))
+                    .extracting(MessageView::bodyAsString)
+                    .containsExactly("dead letter");
+        }
+    }
+
+    /** Reads are served by the leader, so a replica shows what it holds only while it leads. */
+    private static void lead(Admin admin, TopicPartition partition, int node) {
+        List<RaftMqException> refusals = new ArrayList<>();
+        Deadline.await(
+                ReleaseNodes.PATIENCE,
+                () -> {
+                    try {
+                        admin.transferLeader(partition, node);
+                    } catch (RaftMqException notCaughtUp) {
+                        refusals.add(0, notCaughtUp);
+                        return false;
+                    }
+                    return admin.describeTopic(partition.topic())
+                                    .orElseThrow()
+                                    .partitions()
+                                    .get(0)
+                                    .leader()
+                            == node;
+                },
+                () -> "node " + node + " to lead " + partition + "; last refusal: "
+                        + refusals.stream().findFirst());
+    }
+
+    private static List<MessageView> read(RaftMqClient client, TopicPartition partition) {
+        try (PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(partition);
+            long count = consumer.endOffset(partition) - consumer.beginningOffset(partition);
+            List<MessageView> messages = new ArrayList<>();
+            Deadline.await(
+                    ReleaseNodes.PATIENCE,
+                    () -> {
+                        messages.addAll(consumer.poll(Duration.ofSeconds(1)));
+                        return messages.size() >= count;
+                    },
+                    () -> count + " messages of " + partition + "; read " + messages);
+            return messages;
+        }
+    }
+}
