@@ -18,8 +18,7 @@ final class Archive {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 String name = file.getFileName().toString();
                 if (!name.equalsIgnoreCase("LOCK") && !name.startsWith("LOG")) {
-                    zip.putNextEntry(
-                            new ZipEntry(directory.getParent().relativize(file).toString()));
+                    zip.putNextEntry(new ZipEntry(directory.getFileName() + "/" + directory.relativize(file)));
                     Files.copy(file, zip);
                 }
             }
