@@ -55,6 +55,10 @@ final class GroupSnapshots implements SnapshotStorage {
 
     private static final long FIRST_ENTRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a follower may read nothing of its snapshot, as while it installs it, and still hold trims back. */
+    private static final long IDLE_OFFER_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private volatile long lastOfferReadNanos;
     private final AtomicInteger offers = new AtomicInteger();
     private volatile long lastOfferEndedNanos = System.nanoTime() - FIRST_ENTRY_NANOS;
 
@@ -90,7 +94,8 @@ final class GroupSnapshots implements SnapshotStorage {
 
     /** Whether a follower is being given the state, or has just got it and not yet asked for the first entry behind the mark. */
     boolean isOffered() {
-        return offers.get() > 0 || System.nanoTime() - lastOfferEndedNanos < FIRST_ENTRY_NANOS;
+        long now = System.nanoTime();
+        return (offers.get() > 0 && now - lastOfferReadNanos < IDLE_OFFER_NANOS) || now - lastOfferEndedNanos < FIRST_ENTRY_NANOS;
     }
 
     /**
@@ -214,8 +219,10 @@ final class GroupSnapshots implements SnapshotStorage {
                 ? announced.toSnapshotMeta(announced.index(), announced.term())
                 : present.toMeta();
         StateExport export = new StateExport(state.snapshot());
+        Runnable whenRead = () -> lastOfferReadNanos = System.nanoTime();
+        whenRead.run();
         offers.incrementAndGet();
-        return new OfferedSnapshot(address, offered, export, () -> {
+        return new OfferedSnapshot(address, offered, export, whenRead, () -> {
             lastOfferEndedNanos = System.nanoTime();
             offers.decrementAndGet();
         });

@@ -32,12 +32,12 @@ final class OfferedSnapshot extends SnapshotReader {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** @param whenClosed run once, when the follower has it or gave up */
-    OfferedSnapshot(String address, SnapshotMeta mark, StateExport state, Runnable whenClosed) {
+    OfferedSnapshot(String address, SnapshotMeta mark, StateExport state, Runnable whenRead, Runnable whenClosed) {
         this.whenClosed = whenClosed;
         this.address = address;
         this.mark = mark;
         this.state = state;
-        this.readerId = FileService.getInstance().addReader(new Source(mark.toByteArray(), state));
+        this.readerId = FileService.getInstance().addReader(new Source(mark.toByteArray(), state, whenRead));
     }
 
     @Override
@@ -90,8 +90,10 @@ final class OfferedSnapshot extends SnapshotReader {
 
         private final byte[] mark;
         private final StateExport state;
+        private final Runnable whenRead;
 
-        Source(byte[] mark, StateExport state) {
+        Source(byte[] mark, StateExport state, Runnable whenRead) {
+            this.whenRead = whenRead;
             this.mark = mark;
             this.state = state;
         }
@@ -103,6 +105,7 @@ final class OfferedSnapshot extends SnapshotReader {
 
         @Override
         public int readFile(ByteBufferCollector into, String fileName, long offset, long maxCount) throws IOException {
+            whenRead.run();
             int most = (int) Math.min(maxCount, MAX_READ);
             ByteBuffer bytes = switch (fileName) {
                 case MARK -> slice(offset, most);

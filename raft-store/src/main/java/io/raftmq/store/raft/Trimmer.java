@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class Trimmer {
     private static final Logger LOG = LoggerFactory.getLogger(Trimmer.class);
     private static final long SAVE_TIMEOUT_SECONDS = 60;
-    private static final long MOST_OFFERED_NANOS = TimeUnit.MINUTES.toNanos(15);
     /** Who takes nothing for so long, as one whose disk is full, is given the state later. */
     private static final long MOST_STANDING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -34,8 +33,6 @@ final class Trimmer {
     private final Executor pool;
     private final Supplier<OptionalLong> neededFrom;
     private final AtomicLong wanted = new AtomicLong();
-    /** Since when a follower has been given the state; 0: none is. */
-    private volatile long offeredSinceNanos;
     /** What {@link #neededFrom} said last, and since when. */
     private volatile long lastNeeded;
 
@@ -125,12 +122,8 @@ final class Trimmer {
     private boolean isHeld(long target) {
         long now = System.nanoTime();
         if (snapshots.isOffered()) {
-            if (offeredSinceNanos == 0) {
-                offeredSinceNanos = now;
-            }
-            return now - offeredSinceNanos < MOST_OFFERED_NANOS;
+            return true;
         }
-        offeredSinceNanos = 0;
         OptionalLong needed = neededFrom.get();
         if (needed.isEmpty() || needed.getAsLong() > target) {
             return false;
