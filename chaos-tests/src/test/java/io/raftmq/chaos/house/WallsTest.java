@@ -116,6 +116,8 @@ final class WallsTest {
     static final ArchRule JRAFTS_RINGS_ARE_KNOWN_TO_ITS_HOST_ALONE = noClasses()
             .that()
             .resideOutsideOfPackage("io.raftmq.store.raft..")
+            .and()
+            .doNotHaveFullyQualifiedName("io.raftmq.store.transport.JraftHooks") // verifies them at the start
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.lmax..");
