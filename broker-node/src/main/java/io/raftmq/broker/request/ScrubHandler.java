@@ -73,7 +73,7 @@ final class ScrubHandler implements ApiHandler {
             call.fail(ErrorCode.NOT_READY, "the address of node " + node.id() + " is not known yet");
             return;
         }
-        links.call(
+        var unused = links.call(
                         node.client().host(),
                         node.client().port(),
                         ApiKey.SCRUB,

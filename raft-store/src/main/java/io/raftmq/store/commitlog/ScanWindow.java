@@ -53,7 +53,9 @@ final class ScanWindow {
         long at = offset + RecordHeader.BYTES;
         long end = at + header.length();
         while (at < end) {
-            int chunk = (int) Math.min(end - at, buffer.capacity());
+            // What the buffer has comes first, so that no byte is read twice.
+            long buffered = at < from ? 0 : from + buffer.limit() - at;
+            int chunk = (int) Math.min(end - at, buffered > 0 ? buffered : buffer.capacity());
             crc.update(buffer.array(), load(at, chunk), chunk);
             at += chunk;
         }

@@ -64,6 +64,24 @@ class LogScrubTest {
         assertThat(scrub()).isEmpty();
     }
 
+    @Test
+    void aSegmentOfLargeEntriesIsReadOnce() {
+        log.close();
+        log = CommitLog.open(
+                CommitLogOptions.of(directory.resolve("large"))
+                        .withSegments(16 << 20, 1 << 20)
+                        .withLimits(Long.MAX_VALUE, 0, 2),
+                new RecordingFaults());
+        log.group(GROUP).append(Entries.run(1, 10, 1, 600_000), true);
+        long[] read = new long[1];
+        List<ScrubFinding> findings = new ArrayList<>();
+
+        log.scrub().segment(0, new LogScrub.Pass(bytes -> read[0] += bytes, this::repair, findings::add));
+
+        assertThat(findings).isEmpty();
+        assertThat(read[0]).isBetween(6_000_000L, 6_600_000L);
+    }
+
     /** In a sealed segment and in the open one. */
     @ParameterizedTest
     @ValueSource(ints = {5, ENTRIES - 1})
