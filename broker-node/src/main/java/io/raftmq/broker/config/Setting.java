@@ -36,7 +36,7 @@ public enum Setting {
             "0",
             0,
             1_000_000,
-            "Partition replicas this node can hold: no more are placed on it, and it starts no more. 0: one for each 96 KiB"
+            "Partition replicas this node can hold: no more are placed on it, and it starts no more. 0: one for each 128 KiB"
                     + " of heap beyond the first 32 MiB."),
     LISTEN_HOST(
             "listen.host",
