@@ -92,7 +92,7 @@ final class Nodes {
     /** How often the node has logged that it erased its replica of the group. */
     long erasures(int node, String group) {
         try (var lines = Files.lines(cluster.layout().node(node).log(), StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.contains("group " + group + ":") && line.contains("is erased"))
+            return lines.filter(line -> line.contains("group " + group + ":") && line.endsWith("and is erased"))
                     .count();
         } catch (IOException e) {
             throw new ClusterException("cannot read the log of node " + node, e);
