@@ -106,8 +106,11 @@ public interface RaftGroup {
         return lag(peer).filter(entries -> entries <= 1_000).isPresent();
     }
 
-    /** The log index of the configuration that {@link #membership} shows; 0 if unknown. It never decreases within a group. */
-    default long membershipIndex() {
+    /**
+     * The log index of the configuration that {@link #membership} shows, which never decreases within a group. -1 if the leader of
+     * {@code term} did not append it; 0 if unknown.
+     */
+    default long membershipIndex(long term) {
         return 0;
     }
 

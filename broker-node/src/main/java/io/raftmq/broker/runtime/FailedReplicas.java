@@ -53,6 +53,10 @@ final class FailedReplicas {
         return due;
     }
 
+    synchronized int count() {
+        return waiting.size();
+    }
+
     synchronized boolean holds(GroupId id) {
         return waiting.containsKey(id);
     }

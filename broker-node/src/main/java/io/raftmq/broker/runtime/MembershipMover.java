@@ -62,7 +62,10 @@ final class MembershipMover {
         if (underWay.contains(group.id()) || !group.membershipSettled()) {
             return;
         }
-        long index = group.membershipIndex();
+        long index = group.membershipIndex(term);
+        if (index < 0) {
+            return; // deposed, and not told yet: the index is its successor's to report
+        }
         Membership membership = group.membership();
         if (known.shows(term, version)) {
             step(group, membership, known);

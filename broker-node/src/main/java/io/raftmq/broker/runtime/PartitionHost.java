@@ -260,11 +260,12 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 .sorted(Comparator.comparing(this::startsLast))
                 .toList();
         stopDeparted(partitions.all().size() + missing.size() - limit.limit());
+        // A failed replica keeps its share of the limit until it is started again.
         limit.admit(
                         now,
                         missing,
                         id -> partitions.get(id) != null,
-                        partitions.all().size())
+                        partitions.all().size() + quarantine.failures().count())
                 .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());

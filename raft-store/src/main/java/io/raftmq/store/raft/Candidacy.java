@@ -78,12 +78,11 @@ final class Candidacy {
                 : voters;
     }
 
-    /** Whether the last configuration is not known to be committed, and ends a change that began with this replica as a voter. */
+    /** Whether a change that began with this replica as a voter is not known to be complete. */
     private boolean isBeingRemoved() {
-        return !membership.settled()
-                && history.latest()
-                        .flatMap(latest -> history.at(latest.index() - 1))
-                        .filter(before -> before.oldVoters().contains(self))
-                        .isPresent();
+        // Every new leader appends the last configuration again, so the joint one may lie further back.
+        long committed = membership.index();
+        return history.all().stream()
+                .anyMatch(each -> each.index() > committed && each.oldVoters().contains(self));
     }
 }

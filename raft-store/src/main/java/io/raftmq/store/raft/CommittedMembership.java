@@ -13,6 +13,7 @@ final class CommittedMembership {
     private final Consumer<Membership> changed;
     private volatile Membership current;
     private long known = -1;
+    private long knownTerm;
 
     /** @param changed told of each new membership, in order */
     CommittedMembership(ConfigurationHistory history, Membership initial, Consumer<Membership> changed) {
@@ -30,6 +31,11 @@ final class CommittedMembership {
         return Math.max(0, known);
     }
 
+    /** As {@link #index}, but -1 if a leader of another term appended it. */
+    synchronized long indexIn(long term) {
+        return knownTerm == term ? known : -1;
+    }
+
     /** Whether no configuration in the log is newer than the one that is current. */
     synchronized boolean settled() {
         return !history.goesBeyond(known);
@@ -43,6 +49,7 @@ final class CommittedMembership {
                 && latest.get().index() > known
                 && latest.get().oldVoters().isEmpty()) {
             known = latest.get().index();
+            knownTerm = latest.get().term();
             current = latest.get().toMembership();
             changed.accept(current);
         }

@@ -326,8 +326,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
-    public long membershipIndex() {
-        return membership.index();
+    public long membershipIndex(long term) {
+        return membership.indexIn(term);
     }
 
     @Override

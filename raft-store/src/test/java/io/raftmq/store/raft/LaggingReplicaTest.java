@@ -179,9 +179,9 @@ class LaggingReplicaTest {
         long last = cluster.propose(GROUP, 1, "before ");
         cluster.awaitApplied(GROUP, last);
         cluster.close();
-        appendChange(b, last, false, d);
-        appendChange(d, last, false, d);
-        appendChange(c, last, true, d);
+        appendChange(b, last, 1, d);
+        appendChange(d, last, 1, d);
+        appendChange(c, last, 3, d);
         restart(b, c, d);
 
         Await.until(
@@ -191,15 +191,15 @@ class LaggingReplicaTest {
         assertThat(cluster.leader(GROUP).group(GROUP).membership().voters()).isEqualTo(addresses(a, b, d));
     }
 
-    /** Appends the joint configuration that replaces c by {@code newcomer}, and optionally the final one. */
-    private void appendChange(StoreNode node, long after, boolean whole, StoreNode newcomer) {
+    /** Appends the joint configuration that replaces c by {@code newcomer}, then the final one, repeated as each new leader does. */
+    private void appendChange(StoreNode node, long after, int entries, StoreNode newcomer) {
         try (CommitLog commitLog = CommitLog.open(
                 CommitLogOptions.of(node.directory.resolve("log")).withSegments(16 << 20, 1 << 20),
                 (what, cause) -> {})) {
             var log = commitLog.group(GROUP);
             var voters = Peers.toJraft(addresses(a, b, newcomer));
             long term = log.term(after);
-            for (int i = 1; i <= (whole ? 2 : 1); i++) {
+            for (int i = 1; i <= entries; i++) {
                 var old = Peers.toJraft(i == 1 ? addresses(a, b, c) : Set.<PeerAddress>of());
                 var entry = new GroupConfiguration(after + i, term, voters, List.of(), old, List.of());
                 ByteBuffer bytes = ByteBuffer.wrap(ConfigurationCodec.encode(entry));
