@@ -524,6 +524,7 @@
       <properties>
         <test.tags />
         <test.jvm.jit />
+        <test.jvm.seconds>172800</test.jvm.seconds>
       </properties>
       <build>
         <pluginManagement>
@@ -536,6 +537,7 @@
                   <log.crashes>200000</log.crashes>
                   <state.damages>2000</state.damages>
                   <fuzz.percent>100</fuzz.percent>
+                  <raft.sim.histories>1000</raft.sim.histories>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

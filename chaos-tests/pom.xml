@@ -16,7 +16,7 @@
 
     <!-- Which integration tests each tier runs: one failover, then all others but the fault schedules, then those. -->
     <it.failover>**/FailoverIT.java</it.failover>
-    <it.schedules>**/soak/*IT.java, **/ReplicationIT.java</it.schedules>
+    <it.schedules>**/soak/*IT.java</it.schedules>
     <it.includes>${it.failover}</it.includes>
     <it.excludes>**/*$*</it.excludes>
   </properties>

@@ -168,7 +168,7 @@ final class ClusterContent {
             outcomes.put("retry now", message -> consumer.retry(message, Duration.ZERO));
             outcomes.forEach((body, outcome) -> {
                 producer.send(Message.builder(WORK.topic()).body(body).build());
-                outcome.accept(receive(consumer, 1).get(0));
+                outcome.accept(receive(consumer));
             });
             producer.send(Message.builder(WORK.topic()).body("never delivered").build());
         }
@@ -202,17 +202,13 @@ final class ClusterContent {
                 .build());
     }
 
-    /** Waits for that many messages, and leases them for an hour. */
-    static List<MessageView> receive(SimpleConsumer consumer, int count) {
+    /** Waits for a message, and leases it for an hour. */
+    static MessageView receive(SimpleConsumer consumer) {
         List<MessageView> received = new ArrayList<>();
         Deadline.await(
                 ReleaseNodes.PATIENCE,
-                () -> {
-                    received.addAll(
-                            consumer.receive(count - received.size(), Duration.ofHours(1), Duration.ofSeconds(1)));
-                    return received.size() == count;
-                },
-                () -> count + " messages; received " + received);
-        return received;
+                () -> received.addAll(consumer.receive(1, Duration.ofHours(1), Duration.ofSeconds(1))),
+                () -> "a message");
+        return received.get(0);
     }
 }

@@ -18,13 +18,19 @@ import io.raftmq.client.wire.proto.RaftmqFilter;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqRetry;
+import io.raftmq.client.wire.proto.RaftmqScrub;
 import io.raftmq.client.wire.proto.RaftmqStory;
 import io.raftmq.client.wire.proto.RaftmqTx;
 import io.raftmq.meta.proto.RaftmqMeta;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +40,7 @@ import java.util.stream.Stream;
 final class ProtobufSamples {
     private final Map<String, DynamicMessage> fields = new TreeMap<>();
     private final Map<String, Integer> constants = new TreeMap<>();
+    private final Set<String> files = new TreeSet<>();
 
     private ProtobufSamples() {
         Stream.of(
@@ -46,14 +53,23 @@ final class ProtobufSamples {
                         RaftmqHeld.getDescriptor(),
                         RaftmqModes.getDescriptor(),
                         RaftmqRetry.getDescriptor(),
+                        RaftmqScrub.getDescriptor(),
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqMeta.getDescriptor())
                 .forEach(this::add);
     }
 
-    static Map<String, byte[]> write() {
+    static Map<String, byte[]> write() throws IOException {
         ProtobufSamples schema = new ProtobufSamples();
+        for (String module : List.of("client", "meta")) {
+            try (Stream<Path> sources = Files.list(Path.of("..", module, "src/main/proto"))) {
+                assertThat(schema.files)
+                        .as("the schemas that ProtobufSamples lists")
+                        .containsAll(sources.map(file -> file.getFileName().toString())
+                                .toList());
+            }
+        }
         Map<String, byte[]> samples = new TreeMap<>();
         schema.fields.forEach((name, message) -> samples.put(name, message.toByteArray()));
         schema.constants.forEach((name, number) ->
@@ -79,6 +95,7 @@ final class ProtobufSamples {
     }
 
     private void add(FileDescriptor file) {
+        files.add(file.getName());
         file.getDependencies().forEach(this::add);
         file.getMessageTypes().forEach(this::add);
         file.getEnumTypes().forEach(this::add);

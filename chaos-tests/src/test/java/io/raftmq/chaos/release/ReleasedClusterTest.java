@@ -154,15 +154,20 @@ final class ReleasedClusterTest {
 
     private static void carryOnConsuming(RaftMqClient client) {
         try (SimpleConsumer consumer = ClusterContent.sharedConsumer(client)) {
-            assertThat(ClusterContent.receive(consumer, 2))
+            assertThat(List.of(consume(consumer), consume(consumer)))
                     .extracting(MessageView::bodyAsString, MessageView::attempt)
                     .containsExactlyInAnyOrder(tuple("retry now", 2), tuple("never delivered", 1));
             assertThat(client.admin().resendDeadLetters(SHARED_GROUP, DeadLetterFilter.all()))
                     .isOne();
-            assertThat(ClusterContent.receive(consumer, 1))
-                    .extracting(MessageView::bodyAsString)
-                    .containsExactly("dead letter");
+            assertThat(consume(consumer).bodyAsString()).isEqualTo("dead letter");
         }
+    }
+
+    /** Acknowledges the message: a lease alone may be lost with its leader, and the message would be delivered again. */
+    private static MessageView consume(SimpleConsumer consumer) {
+        MessageView message = ClusterContent.receive(consumer);
+        consumer.ack(message);
+        return message;
     }
 
     /** Reads are served by the leader, so a replica shows what it holds only while it leads. */
