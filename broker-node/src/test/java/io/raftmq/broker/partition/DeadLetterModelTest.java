@@ -397,7 +397,7 @@ class DeadLetterModelTest {
             expected.merge(new BodyId(letter.at().raftIndex(), letter.at().position()), 1L, Long::sum);
             checkBytes(DeadLetterQueues.entryOf(letter));
         });
-        assertThat(pins).isEqualTo(expected);
+        assertThat(pins).as("the bodies that dead letters pin").isEqualTo(expected);
     }
 
     private void sameOnAnotherReplica() {

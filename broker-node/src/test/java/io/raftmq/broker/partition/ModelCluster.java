@@ -190,7 +190,7 @@ final class ModelCluster {
         PartitionState kept = new StateLoader(replicas.get(leading).state).load();
         assertThat(view.head.endOffset()).isEqualTo(kept.head.endOffset());
         assertThat(view.head.logStart()).isEqualTo(kept.head.logStart());
-        assertThat(view.producers.size()).isEqualTo(kept.producers.size());
+        assertThat(view.producers.size()).as("the stored producers").isEqualTo(kept.producers.size());
         assertThat(view.groups.size()).isEqualTo(kept.groups.size());
         for (String name : kept.groups.names()) {
             ConsumerGroup ahead = view.groups.find(name, view.head.logStart());
@@ -201,6 +201,7 @@ final class ModelCluster {
             assertThat(StateValues.priorityCursors(ahead)).isEqualTo(StateValues.priorityCursors(stored));
             assertThat(ahead.lanes().counts()).isEqualTo(stored.lanes().counts());
             assertThat(ahead.outstanding().within(0, Long.MAX_VALUE))
+                    .as("the stored deliveries")
                     .isEqualTo(stored.outstanding().within(0, Long.MAX_VALUE));
         }
     }
@@ -208,6 +209,7 @@ final class ModelCluster {
     private void compare() {
         if (replicas.get(0).applied == replicas.get(1).applied) {
             assertThat(replicas.get(0).state.dump())
+                    .as("two replicas at the same index")
                     .isEqualTo(replicas.get(1).state.dump());
         }
     }

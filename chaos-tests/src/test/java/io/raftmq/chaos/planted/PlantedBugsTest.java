@@ -10,11 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The general checkers see each planted bug on three seeds, and nothing in the clean build on the same seeds. */
+/** The general checkers catch each planted bug by its expected symptom on every seed, and find nothing in the clean build on the same seeds. */
 @Tag("cluster")
 final class PlantedBugsTest {
-    private static final long[] SEEDS = {101, 202_000, 303_000_000};
-
     static List<PlantedBug> bugs() {
         return PlantedBugs.ALL;
     }
@@ -22,7 +20,7 @@ final class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource
     void theCleanBuildRaisesNothing(Hunt hunt) throws ReflectiveOperationException {
-        for (long seed : SEEDS) {
+        for (long seed : hunt.seeds) {
             assertThatCode(() -> hunt.in(PlantedWorld.clean(hunt)).accept(seed)).doesNotThrowAnyException();
         }
     }
@@ -31,9 +29,13 @@ final class PlantedBugsTest {
     @MethodSource("bugs")
     void isCaughtOnEachSeed(PlantedBug bug) throws Exception {
         PlantedWorld world = PlantedWorld.with(bug);
-        for (long seed : SEEDS) {
+        for (long seed : bug.hunt().seeds) {
             Throwable caught = catchThrowable(() -> bug.hunt().in(world).accept(seed));
-            assertThat(caught).as("%s, seed %s", bug, seed).isNotNull().isNotInstanceOf(LinkageError.class);
+            assertThat(caught).as("%s, seed %s", bug, seed).isNotNull();
+            if (!bug.explains(caught)) {
+                throw new AssertionError(
+                        bug + ", seed " + seed + ": the failure does not match " + bug.symptom(), caught);
+            }
         }
     }
 }

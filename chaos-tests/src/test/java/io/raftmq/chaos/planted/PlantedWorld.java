@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes of one module once more, those of one source with a bug in them; never written to disk. */
 final class PlantedWorld extends ClassLoader {
-    private final String packages;
+    private final List<String> packages;
     private final Map<String, byte[]> planted;
 
-    private PlantedWorld(String packages, Map<String, byte[]> planted) {
+    private PlantedWorld(List<String> packages, Map<String, byte[]> planted) {
         super(PlantedWorld.class.getClassLoader());
         this.packages = packages;
         this.planted = planted;
@@ -62,7 +62,7 @@ final class PlantedWorld extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(packages)) {
+        if (packages.stream().noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -100,7 +100,9 @@ public final class RegisterHunt implements LongConsumer {
         ErrorCode expected = revisions.containsKey(group) ? null : ErrorCode.UNKNOWN_GROUP;
         if (answer(node, new Question(ApiKey.DESCRIBE_GROUP, request), expected, when)
                 instanceof DescribeGroupResponse told) {
-            assertThat(told.getRevision()).as(when).isEqualTo(revisions.get(group));
+            assertThat(told.getRevision())
+                    .as("%s: the revision last acknowledged", when)
+                    .isEqualTo(revisions.get(group));
         }
     }
 
@@ -114,7 +116,9 @@ public final class RegisterHunt implements LongConsumer {
             return answer;
         } catch (MetaException refused) {
             if (refused.code() != ErrorCode.NOT_META_LEADER) {
-                assertThat(refused.code()).as("%s: %s", when, question).isEqualTo(expected);
+                assertThat(refused.code())
+                        .as("%s: the refusal of %s", when, question)
+                        .isEqualTo(expected);
                 answered++;
             }
             return null;

@@ -77,11 +77,13 @@ final class CrashSimulation {
             }
         }
         disk.cutAfter(Long.MAX_VALUE);
-        assertThat(log().damaged()).isEmpty();
+        assertThat(log().damaged()).as("groups that a crash left damaged").isEmpty();
         models.forEach((group, model) -> model.recovered(log().group(group)));
         votes.forEach((group, possible) -> {
             Vote found = log().votes().read(group);
-            assertThat(possible).contains(found);
+            assertThat(possible)
+                    .as("the last answered vote, and those begun since")
+                    .contains(found);
             possible.clear();
             possible.add(found);
         });

@@ -202,6 +202,7 @@ final class LogDamageRun {
         if (!quarantined) {
             assertThat(group.firstIndex()).isEqualTo(entries.get(0).index());
             assertThat(group.lastIndex())
+                    .as("the end of a log that is not quarantined")
                     .isEqualTo(entries.get(entries.size() - 1).index());
         }
         for (LogRecord entry : entries) {
@@ -209,7 +210,9 @@ final class LogDamageRun {
                 LogRecord read = group.read(entry.index());
                 assertThat(read.kind()).isEqualTo(entry.kind());
                 assertThat(read.term()).isEqualTo(entry.term());
-                assertThat(Entries.bytes(read)).isEqualTo(Entries.bytes(entry));
+                assertThat(Entries.bytes(read))
+                        .as("a payload that was read without an error")
+                        .isEqualTo(Entries.bytes(entry));
             } catch (DamagedEntryException expectedDamage) {
                 damaged = true;
             } catch (EntryGoneException gone) {

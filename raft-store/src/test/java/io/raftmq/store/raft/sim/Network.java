@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.NetUtil;
 import io.raftmq.store.FreePorts;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.transport.frame.Frame;
@@ -41,7 +42,7 @@ import java.util.concurrent.Executor;
  * stall one replica of one group at any log index.
  */
 final class Network implements AutoCloseable {
-    private static final String HOST = "127.0.0.1";
+    private static final InetAddress HOST = NetUtil.LOCALHOST4;
     private static final int MAX_BODY = 16 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
     /** No call has this correlation id, so the sender ignores the response. */
@@ -64,9 +65,9 @@ final class Network implements AutoCloseable {
         this.threads = threads;
         for (char node : Topology.NODES) {
             try {
-                ServerSocket listener = new ServerSocket(FreePorts.next(), 64, InetAddress.getByName(HOST));
+                ServerSocket listener = new ServerSocket(FreePorts.next(), 64, HOST);
                 listeners.add(listener);
-                addresses.add(new PeerAddress(HOST, listener.getLocalPort(), 0));
+                addresses.add(new PeerAddress(HOST.getHostAddress(), listener.getLocalPort(), 0));
                 threads.execute(() -> accept(listener, node));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

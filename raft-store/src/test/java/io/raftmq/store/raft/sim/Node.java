@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One real store with the smallest caches and segments that it accepts. */
 final class Node {
-    static final int LOG_CACHE_BYTES = 1 << 20;
-    static final int SEGMENT_BYTES = 16 << 20;
+    static final int LOG_CACHE_MIB = 1;
+    static final int SEGMENT_MIB = 16;
 
     private final Path directory;
     private final PeerAddress self;
@@ -79,9 +79,9 @@ final class Node {
                         usual.tls()));
         return defaults.withTransport(transport)
                 .withState(new RaftStoreOptions.StateMemory(4 << 20, 4 << 20, Duration.ofMinutes(5)))
-                .withGroups(new RaftStoreOptions.GroupLimits(32 << 20, LOG_CACHE_BYTES))
+                .withGroups(new RaftStoreOptions.GroupLimits(32 << 20, LOG_CACHE_MIB << 20))
                 .withCommitLog(CommitLogOptions.of(directory.resolve("log"))
-                        .withSegments(SEGMENT_BYTES, 1 << 20)
+                        .withSegments(SEGMENT_MIB << 20, 1 << 20)
                         .withLimits(Long.MAX_VALUE, 0, 2)
                         .withSpareBytes(0));
     }

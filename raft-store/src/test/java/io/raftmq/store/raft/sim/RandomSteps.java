@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 final class RandomSteps {
     private static final int[] FOUNDERS = {1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
     private static final int STEPS_PER_ROUND = 2;
-    private static final int SHORT_LAG_MIB = 2 * Node.LOG_CACHE_BYTES >> 20;
-    private static final int LONG_LAG_MIB = 20 * Node.LOG_CACHE_BYTES >> 20;
+    private static final int SHORT_LAG_MIB = 2 * Node.LOG_CACHE_MIB;
+    private static final int LONG_LAG_MIB = 20 * Node.LOG_CACHE_MIB;
 
     final History history;
     private final Random random;

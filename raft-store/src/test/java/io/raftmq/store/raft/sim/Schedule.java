@@ -30,7 +30,7 @@ enum Schedule {
         @Override
         void play(Cluster cluster, History history) {
             cluster.kill(nodes("C"));
-            history.sendBulk(6 * Node.LOG_CACHE_BYTES >> 20);
+            history.sendBulk(6 * Node.LOG_CACHE_MIB);
             cluster.kill(nodes("AB"));
             cluster.start(nodes("AC"));
         }
@@ -60,7 +60,7 @@ enum Schedule {
         void play(Cluster cluster, History history) {
             history.corrupt('A');
             history.corrupt('C');
-            history.sendBulk((Node.SEGMENT_BYTES >> 20) + 1);
+            history.sendBulk(Node.SEGMENT_MIB + 1);
             long last = history.ledger.lastIndex();
             for (char node : nodes("AC")) {
                 history.awaitApplied(node, last);
