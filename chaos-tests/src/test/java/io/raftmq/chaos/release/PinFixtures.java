@@ -64,6 +64,9 @@ final class PinFixtures {
                 try (RaftMqClient client = nodes.connect(ClusterKey.USER, ReleaseNodes.CLUSTER_KEY)) {
                     ClusterContent.write(client);
                 }
+                // The others stop first. Otherwise node 3 could acknowledge entries that its copy lacks.
+                nodes.stop(1);
+                nodes.stop(2);
                 Archive.add(scratch.resolve("n3"), zip);
                 assertThat(nodes.faults()).isEmpty();
             }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -112,6 +113,10 @@ final class ReleaseNodes implements AutoCloseable {
         return RaftMqClient.connect(ClientOptions.builder(bootstrap)
                 .credentials(user, password.toCharArray())
                 .build());
+    }
+
+    void stop(int id) {
+        Objects.requireNonNull(nodes.remove(id)).close();
     }
 
     /** What a node reported as fatal. */
