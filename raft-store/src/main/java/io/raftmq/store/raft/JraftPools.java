@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
-import java.lang.reflect.Field;
+import io.raftmq.store.transport.Excess;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,11 +62,9 @@ final class JraftPools {
 
     private static Map<?, ?> map(Class<?> owner, String name, @Nullable Object instance) {
         try {
-            Field field = owner.getDeclaredField(name);
-            field.setAccessible(true);
-            return (Map<?, ?>) field.get(instance);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of JRaft is not the one that RaftMQ was built for: " + e, e);
+            return (Map<?, ?>) Excess.field(owner, name).get(instance);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -39,6 +39,7 @@ final class RepairingReads {
     private final BiPredicate<PeerAddress, Long> transfer;
     private final Supplier<Set<PeerAddress>> peers = this::peers;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile boolean replayWaits;
     private volatile long nextTransferNanos = System.nanoTime();
 
     /** @param transfer begins to transfer leadership to a peer, if this replica leads and the peer has an index */
@@ -132,6 +133,7 @@ final class RepairingReads {
 
     /** Returns false if the replica has stopped. */
     private boolean awaitForReplay(CorruptEntry entry) {
+        replayWaits = true;
         Outcome outcome = await(repair(entry, Need.REPLAY), REPLAY_RETRY);
         long pause = outcome == null || outcome.repaired() ? 0 : REPLAY_RETRY.toMillis();
         try {
@@ -139,7 +141,14 @@ final class RepairingReads {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
+        } finally {
+            replayWaits = false;
         }
+    }
+
+    /** Whether the state machine is stopped at a corrupt entry. */
+    boolean replayWaits() {
+        return replayWaits;
     }
 
     private CompletableFuture<Outcome> repair(CorruptEntry entry, Need need) {

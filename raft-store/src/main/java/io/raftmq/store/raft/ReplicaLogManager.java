@@ -16,6 +16,7 @@ import io.raftmq.store.transport.Excess;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ final class ReplicaLogManager extends LogManagerImpl {
     private final DivergenceCheck divergence;
     private final Candidacy candidacy;
     private final LongConsumer evicting;
+    private final BooleanSupplier replayWaits;
     private final SegmentList<LogEntry> cache;
     private final Lock writeLock;
 
@@ -58,15 +60,24 @@ final class ReplicaLogManager extends LogManagerImpl {
     private long countedAtTick;
     private int stalledTicks;
 
-    /** @param evicting told the last index of entries that are about to be evicted: applying them will read the disk */
+    /**
+     * @param evicting told the last index of entries that are about to be evicted: applying them will read the disk
+     * @param replayWaits whether the state machine waits for a repair, and so makes no room
+     */
     @SuppressWarnings("unchecked")
     ReplicaLogManager(
-            Node node, LogCacheBudget budget, DivergenceCheck divergence, Candidacy candidacy, LongConsumer evicting) {
+            Node node,
+            LogCacheBudget budget,
+            DivergenceCheck divergence,
+            Candidacy candidacy,
+            LongConsumer evicting,
+            BooleanSupplier replayWaits) {
         this.node = node;
         this.budget = budget;
         this.divergence = divergence;
         this.candidacy = candidacy;
         this.evicting = evicting;
+        this.replayWaits = replayWaits;
         try {
             this.cache = (SegmentList<LogEntry>) CACHE.get(this);
             this.writeLock = (Lock) WRITE_LOCK.get(this);
@@ -182,7 +193,9 @@ final class ReplicaLogManager extends LogManagerImpl {
 
     private boolean isApplying() {
         FSMCaller caller = applier;
-        return caller != null && caller.getLastCommittedIndex() > caller.getLastAppliedIndex();
+        return caller != null
+                && caller.getLastCommittedIndex() > caller.getLastAppliedIndex()
+                && !replayWaits.getAsBoolean();
     }
 
     @SuppressWarnings("ReferenceEquality")

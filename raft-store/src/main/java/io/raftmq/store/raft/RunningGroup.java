@@ -117,7 +117,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.divergence =
                 new DivergenceCheck(state, () -> snapshots.mark().importedUpTo(), votes::getTerm, this::diverged);
         this.candidacy = new Candidacy(Peers.toJraft(self), admission, history, membership, this::configurationChanged);
-        this.logManager = new ReplicaLogManager(node, host.logCache(), divergence, candidacy, whereabouts::evicted);
+        this.logManager = new ReplicaLogManager(
+                node, host.logCache(), divergence, candidacy, whereabouts::evicted, reads::replayWaits);
         GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,

@@ -97,7 +97,9 @@ final class Successors {
         long next = nodeOptions.nextIndex(Peers.toJraft(to)).orElse(0);
         return node.isLeader()
                 && next > Math.max(index, log.lastIndex() - MAX_LAG)
-                && nodeOptions.transfer(node, Peers.toJraft(to)).isOk();
+                && (leadership.leads()
+                        ? nodeOptions.transfer(node, Peers.toJraft(to)).isOk()
+                        : nodeOptions.requestElection(Peers.toJraft(to), node.getLastLogIndex()));
     }
 
     /** While leadership is handed over nobody leads: it is tried only with who can be expected to take it. */

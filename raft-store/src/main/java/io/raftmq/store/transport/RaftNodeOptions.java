@@ -249,6 +249,15 @@ public final class RaftNodeOptions extends NodeOptions {
         }
     }
 
+    /**
+     * Tells {@code successor} to start an election once it has the log up to {@code lastIndex}. Unlike {@link #transfer} it also
+     * works before this leader has applied its first entry, but it does not stop proposals.
+     */
+    public boolean requestElection(PeerId successor, long lastIndex) {
+        ReplicatorGroup group = replicators;
+        return group != null && group.transferLeadershipTo(successor, lastIndex);
+    }
+
     @Override
     public int getElectionTimeoutMs() {
         if (transferring == Thread.currentThread()) {

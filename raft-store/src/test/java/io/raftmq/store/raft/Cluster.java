@@ -143,6 +143,13 @@ final class Cluster implements AutoCloseable {
                 () -> node.group(id).state().appliedIndex() >= index);
     }
 
+    /** Closes the leader last, so that no election adds to the logs meanwhile. */
+    void closeWithoutElection(GroupId id) {
+        StoreNode leader = leader(id);
+        nodes.stream().filter(node -> node != leader).forEach(StoreNode::close);
+        leader.close();
+    }
+
     @Override
     public void close() {
         nodes.forEach(StoreNode::close);

@@ -178,7 +178,7 @@ class LaggingReplicaTest {
         cluster.askLeader(GROUP, leader -> leader.addLearners(Set.of(d.self)));
         long last = cluster.propose(GROUP, 1, "before ");
         cluster.awaitApplied(GROUP, last);
-        cluster.close();
+        cluster.closeWithoutElection(GROUP);
         appendChange(b, last, 1, d);
         appendChange(d, last, 1, d);
         appendChange(c, last, 3, d);

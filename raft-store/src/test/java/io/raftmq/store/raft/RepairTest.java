@@ -8,6 +8,10 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.ScrubReport;
+import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.CommitLogOptions;
+import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.LogRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -134,6 +138,33 @@ class RepairTest {
         }
         assertThat(repairedOnAllNodes()).isEqualTo(3);
         assertNoQuarantine();
+    }
+
+    /** The only other live voter has trimmed the entry, and has the shorter log. */
+    @Test
+    void aReplicaThatCannotReplayAnEntryHandsOverAndGoesOnAppending() throws IOException {
+        StoreNode stuck = cluster.leader(GROUP);
+        StoreNode trimmed = cluster.follower(GROUP);
+        trimmed.group(GROUP).trim(last);
+        Await.until("the trim", () -> ((RunningGroup) trimmed.group(GROUP)).firstInLog() >= last - 1);
+        cluster.closeWithoutElection(GROUP);
+        try (CommitLog commitLog = CommitLog.open(
+                CommitLogOptions.of(stuck.directory.resolve("log")).withSegments(16 << 20, 1 << 20),
+                (what, cause) -> {})) {
+            GroupLog log = commitLog.group(GROUP);
+            long end = log.lastIndex();
+            log.append(
+                    List.of(new LogRecord(LogRecord.Kind.DATA, end + 1, log.term(end), ByteBuffer.allocate(1))), true);
+        }
+        corrupt(stuck, 3);
+        deleteState(stuck);
+        stuck.tuning = options -> options.withGroups(new RaftStoreOptions.GroupLimits(32 << 20, 1 << 20));
+        stuck.open().start(GROUP, voters);
+        trimmed.open().start(GROUP, voters);
+
+        assertThat(cluster.leader(GROUP)).isSameAs(trimmed);
+        cluster.propose(GROUP, 12, "x".repeat(256 << 10));
+        assertThat(stuck.applier(GROUP).quarantines).isEmpty();
     }
 
     @Test
