@@ -60,7 +60,7 @@ final class RequestDispatcher implements RequestSink {
             InboundCall call = new InboundCall(from, frame.header());
             if (request instanceof AppendEntriesRequest append) {
                 run(appendEntries.laneOf(append), from, frame, call, () -> {
-                    elections.onLeaderHeard(append.getGroupId());
+                    elections.onLeaderHeard(append.getGroupId(), append.getTerm());
                     appendEntries.handle(call, append);
                 });
                 return;
@@ -70,6 +70,9 @@ final class RequestDispatcher implements RequestSink {
                 throw new FrameException(MessageType.of(request) + " is no request");
             }
             run(route.lane, from, frame, call, () -> {
+                if (request instanceof RequestVoteRequest vote && vote.getPreVote()) {
+                    elections.onPreVoteAsked(vote.getGroupId(), vote.getLastLogTerm(), vote.getLastLogIndex());
+                }
                 if (request instanceof RequestVoteRequest vote
                         && elections.onVoteAsked(
                                 vote.getGroupId(), vote.getServerId(), vote.getPreVote(), vote.getLastLogIndex())

@@ -120,11 +120,19 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         }
     }
 
-    /** A leader of {@code group} sent entries or a heartbeat. */
-    public void onLeaderHeard(String group) {
+    /** A replica of {@code group} whose log ends with this entry asks for a pre-vote. */
+    public void onPreVoteAsked(String group, long lastTerm, long lastIndex) {
         ReplicaElections replica = replicas.get(group);
         if (replica != null) {
-            replica.onLeaderHeard();
+            replica.onPreVoteAsked(lastTerm, lastIndex);
+        }
+    }
+
+    /** The leader of {@code group} in {@code term} sent entries or a heartbeat. */
+    public void onLeaderHeard(String group, long term) {
+        ReplicaElections replica = replicas.get(group);
+        if (replica != null) {
+            replica.onLeaderHeard(term);
         }
     }
 

@@ -30,6 +30,8 @@ public final class ReplicaElections {
      * an answer, and 30 s more with the next.
      */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(80);
+    /** After this much silence, a sign that the leader has stepped down is believed. */
+    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** JRaft's own timer has nothing left to find: it need not be run for thousands of groups each minute. */
     private static final long ELECTION_MIN_MILLIS = TimeUnit.HOURS.toMillis(1);
 
@@ -72,6 +74,9 @@ public final class ReplicaElections {
     private volatile long unrestNanos;
 
     private volatile long leaderHeardNanos;
+    /** The highest term in which a leader was heard. */
+    private volatile long leaderTerm;
+
     private volatile long nextAttemptNanos;
     /** An attempt is planned or waits for its turn. */
     private volatile boolean attemptAhead;
@@ -167,7 +172,33 @@ public final class ReplicaElections {
             return false;
         }
         NodeAddress leader = leader();
-        return leader == null || renounced || isSuspect.test(leader) || isSilent(clock.getAsLong());
+        return leader == null
+                || renounced
+                || isSuspect.test(leader)
+                || isSilent(clock.getAsLong())
+                || wasRemoved(leader);
+    }
+
+    /** A leader that removes itself never stands again, so its followers are not told if its handover is lost. */
+    private boolean wasRemoved(NodeAddress leader) {
+        Set<NodeAddress> all = voters;
+        return !all.isEmpty() && !all.contains(leader) && isInDoubt();
+    }
+
+    private boolean isInDoubt() {
+        return clock.getAsLong() - leaderHeardNanos > DOUBT_NANOS;
+    }
+
+    /**
+     * A replica whose log ends with this entry asks for a pre-vote. The leader that this replica follows is gone if there was a
+     * later one, or if it has stopped sending its own entries. Its node may be well all the same.
+     */
+    void onPreVoteAsked(long lastTerm, long lastIndex) {
+        long term = leaderTerm;
+        if (!isLeader()
+                && (lastTerm > term || (lastTerm == term && isInDoubt() && lastIndex > node.getLastLogIndex()))) {
+            renounced = true;
+        }
     }
 
     private boolean isSilent(long nowNanos) {
@@ -250,6 +281,14 @@ public final class ReplicaElections {
         if (nowNanos - unrestNanos >= UNREST_NANOS) {
             unrestNanos = nowNanos;
         }
+    }
+
+    /** The leader of {@code term} sent entries or a heartbeat. */
+    void onLeaderHeard(long term) {
+        if (term > leaderTerm) {
+            leaderTerm = term;
+        }
+        onLeaderHeard();
     }
 
     /** A leader sent entries or a heartbeat. */
@@ -372,7 +411,9 @@ public final class ReplicaElections {
             return voters.stream().anyMatch(isSuspect);
         }
         NodeAddress known = wellLeader;
-        return !attemptAhead && !waitsForFirstLeader() && (known == null || renounced || isSuspect.test(known));
+        return !attemptAhead
+                && !waitsForFirstLeader()
+                && (known == null || renounced || isSuspect.test(known) || wasRemoved(known));
     }
 
     /** Whether it is time to look at a follower that seems well. Who has just begun to collect votes is given time to lead. */

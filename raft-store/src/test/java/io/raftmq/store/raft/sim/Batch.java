@@ -50,9 +50,10 @@ final class Batch {
     }
 
     private List<AssertionError> run() {
-        // One goes first, alone: while classes load and connections are made, many elections would only time out.
-        in(histories.subList(0, 1), RandomSteps::begin);
-        in(histories.subList(1, histories.size()), RandomSteps::begin);
+        // In growing waves: while classes load and code is interpreted, many elections at once would all time out.
+        for (int begun = 0; begun < histories.size(); begun = 2 * begun + 1) {
+            in(histories.subList(begun, Math.min(histories.size(), 2 * begun + 1)), RandomSteps::begin);
+        }
         inEach(RandomSteps::round);
         for (Fault fault : faults()) {
             inEach(RandomSteps::leaveInFlight);

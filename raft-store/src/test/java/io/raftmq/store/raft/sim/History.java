@@ -170,6 +170,18 @@ final class History {
         tap.stall(node, index);
     }
 
+    /** As {@link #stall}, but the replica receives no request at all. */
+    void deafen(char node) {
+        note(node + " receives nothing");
+        tap.stall(node, -1);
+    }
+
+    /** From now on no successor hears that it is to take over. */
+    void loseHandovers() {
+        note("handovers are lost");
+        tap.losesHandovers = true;
+    }
+
     void unstall(char node) {
         if (tap.stalled().contains(node)) {
             tap.unstall(node);

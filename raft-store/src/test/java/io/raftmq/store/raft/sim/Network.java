@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -250,7 +251,14 @@ final class Network implements AutoCloseable {
                     refuse(frame);
                     return new byte[0];
                 }
+            } else if (request instanceof TimeoutNowRequest handover && tap(handover.getGroupId()).losesHandovers) {
+                refuse(frame);
+                return new byte[0];
             } else if (request instanceof RequestVoteRequest vote) {
+                if (tap(vote.getGroupId()).isDeaf(to)) {
+                    refuse(frame);
+                    return new byte[0];
+                }
                 tap(vote.getGroupId()).preVotesInARow.updateAndGet(count -> vote.getPreVote() ? count + 1 : 0);
             }
             return bytes;

@@ -7,8 +7,10 @@ import io.raftmq.store.raft.sim.Coverage.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code raft.sim.log} (the stores' log level), {@code raft.sim.steps} (print every history).
  */
 @Tag("cluster")
+@TestMethodOrder(MethodOrderer.MethodName.class) // the directed histories warm the JVM up
 final class RaftSimulationTest {
     private static final int HISTORIES = Integer.getInteger("raft.sim.histories", 60);
     private static final int BATCH = Integer.getInteger("raft.sim.batch", HISTORIES > 1_000 ? 200 : 20);

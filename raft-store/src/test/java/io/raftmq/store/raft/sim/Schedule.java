@@ -46,6 +46,28 @@ enum Schedule {
             cluster.start(nodes("B"));
         }
     },
+    /** B still follows A, whose node is well but whose replica has moved away. D needs B's vote. */
+    FOLLOWER_MISSED_ITS_LEADERS_REMOVAL {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            history.awaitApplied('B', history.send(1));
+            history.deafen('B');
+            moveAndErase(history, 'A', 'D');
+            history.lead('C');
+            history.send(1);
+            cluster.kill(nodes("C"));
+        }
+    },
+    /** A removes itself and steps down, and no successor hears of it. */
+    HANDOVER_IS_LOST {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            history.loseHandovers();
+            history.beginVoterChange(nodes("BC"));
+        }
+    },
     MAJORITY_FORGETS {
         @Override
         void play(Cluster cluster, History history) {

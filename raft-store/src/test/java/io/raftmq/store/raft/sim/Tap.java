@@ -16,6 +16,9 @@ final class Tap {
     /** Leaders of this term and earlier ones reach nobody. */
     volatile long mutedTerm;
 
+    /** Whether a leader's requests that a successor stand for election are lost. */
+    volatile boolean losesHandovers;
+
     private final Ledger ledger;
     private final Map<Character, Stall> stalls = new ConcurrentHashMap<>();
 
@@ -33,13 +36,18 @@ final class Tap {
         this.ledger = ledger;
     }
 
-    /** No entry after {@code limit} reaches {@code node}. */
+    /** No entry after {@code limit} reaches {@code node}; with a negative limit no heartbeat or vote request does either. */
     void stall(char node, long limit) {
         end(stalls.put(node, new Stall(limit)));
     }
 
     void unstall(char node) {
         end(stalls.remove(node));
+    }
+
+    boolean isDeaf(char node) {
+        Stall stall = stalls.get(node);
+        return stall != null && stall.limit < 0;
     }
 
     Set<Character> stalled() {

@@ -50,6 +50,43 @@ class ReplicaElectionsTest {
     }
 
     @Test
+    void aCandidateWithAnEntryOfALaterTermVoidsTheLease() {
+        ReplicaElections follower = replica(State.STATE_FOLLOWER);
+        follower.onLeaderHeard(3);
+        follower.onPreVoteAsked(4, 1);
+        assertThat(follower.isLeaderLeaseVoid()).isTrue();
+    }
+
+    @Test
+    void aLongerLogOfTheLeadersTermVoidsTheLeaseOnlyAfterSilence() {
+        ReplicaElections follower = replica(State.STATE_FOLLOWER);
+        follower.onLeaderHeard(3);
+        follower.onPreVoteAsked(3, LAST_INDEX + 1);
+        assertThat(follower.isLeaderLeaseVoid())
+                .as("the entry may be in flight")
+                .isFalse();
+        now += TimeUnit.SECONDS.toNanos(3);
+        follower.onPreVoteAsked(3, LAST_INDEX);
+        follower.onPreVoteAsked(2, LAST_INDEX + 1);
+        assertThat(follower.isLeaderLeaseVoid())
+                .as("stale replicas ask in vain")
+                .isFalse();
+        follower.onPreVoteAsked(3, LAST_INDEX + 1);
+        assertThat(follower.isLeaderLeaseVoid()).isTrue();
+    }
+
+    @Test
+    void aLeaderThatIsNoVoterLosesItsLeaseAfterSilence() {
+        ReplicaElections follower = replica(State.STATE_FOLLOWER);
+        follower.onVoters(List.of(SELF, THIRD));
+        assertThat(follower.isLeaderLeaseVoid())
+                .as("it is committing its removal")
+                .isFalse();
+        now += TimeUnit.SECONDS.toNanos(3);
+        assertThat(follower.isLeaderLeaseVoid()).isTrue();
+    }
+
+    @Test
     void anAttemptIsLostOnceAMajorityIsOutOfReach() {
         ReplicaElections candidate = replica(State.STATE_FOLLOWER);
         candidate.attemptBegins(0, 100);
