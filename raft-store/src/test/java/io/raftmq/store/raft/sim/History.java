@@ -414,7 +414,11 @@ final class History {
             } catch (EntryGoneException e) {
                 return entry.index() < replica.group().firstIndex();
             } catch (DamagedEntryException e) {
-                return replica.quarantine != null;
+                // What all other voters have trimmed cannot be repaired, and is due to be trimmed here too.
+                return replica.quarantine != null
+                        || voters.stream()
+                                .filter(node -> node != replica.node)
+                                .allMatch(node -> replica(node).group().firstIndex() > entry.index());
             }
         });
     }
