@@ -2,6 +2,7 @@ package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -32,6 +33,20 @@ final class PreVotes {
             return response.toBuilder().setGranted(true).build();
         }
         return answer;
+    }
+
+    /**
+     * Ends a lease that JRaft never would. A leader that steps down during a change from itself as the only voter goes on to check
+     * the old voters, finds no peer to take a time from, and records Long.MAX_VALUE. It would never stand for election again.
+     */
+    static void endEndlessLease(Node node) {
+        try {
+            if (node.getNodeState() == State.STATE_FOLLOWER && LEADER_HEARD.getLong(node) == Long.MAX_VALUE) {
+                LEADER_HEARD.setLong(node, Utils.monotonicMs());
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static boolean wouldGrant(Node node, RequestVoteRequest request) {

@@ -263,6 +263,10 @@ public final class RaftNodeOptions extends NodeOptions {
         if (transferring == Thread.currentThread()) {
             return TRANSFER_TIMEOUT_MILLIS;
         }
+        Node own = node;
+        if (own != null) {
+            PreVotes.endEndlessLease(own); // JRaft asks here at each check of the lease, with either kind of timers
+        }
         if (!quiet) {
             return super.getElectionTimeoutMs();
         }

@@ -299,6 +299,17 @@ final class History {
                 () -> replica.quarantine != null || replica.applied() >= index);
     }
 
+    /** Waits a while for {@code leader} to have entries that it cannot commit, as in a change of voters with a stalled newcomer. */
+    void awaitJointConfiguration(char leader) {
+        RaftGroup group = replica(leader).group();
+        await(PATIENCE_MILLIS, () -> group.membership().learners().isEmpty() && !group.membershipSettled());
+    }
+
+    /** Waits a while for every leader to step down. */
+    void awaitNoLeader() {
+        await(PATIENCE_MILLIS, () -> running().stream().allMatch(each -> each.leaderTerm == 0));
+    }
+
     /** Where no majority is live: waits until {@code count} pre-votes in a row have led to no election. */
     void awaitFailedPreVotes(int count) {
         tap.preVotesInARow.set(0);

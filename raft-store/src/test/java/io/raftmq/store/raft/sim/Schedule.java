@@ -68,6 +68,25 @@ enum Schedule {
             history.beginVoterChange(nodes("BC"));
         }
     },
+    /** A, the only voter, steps down while the entry that makes B a voter has not reached B. */
+    ONLY_VOTER_STEPS_DOWN_WHILE_GROWING {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            while (history.voters().size() > 1 || history.learners().isEmpty()) {
+                history.changeVoters(nodes("A"));
+                history.addLearner('B');
+            }
+            long last = history.send(1);
+            history.awaitApplied('B', last);
+            history.beginVoterChange(nodes("AB"));
+            history.stall('B', last);
+            history.awaitJointConfiguration('A');
+            cluster.kill(nodes("B"));
+            history.awaitNoLeader();
+            cluster.start(nodes("B"));
+        }
+    },
     MAJORITY_FORGETS {
         @Override
         void play(Cluster cluster, History history) {
