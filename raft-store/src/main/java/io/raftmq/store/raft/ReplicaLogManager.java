@@ -56,6 +56,9 @@ final class ReplicaLogManager extends LogManagerImpl {
 
     private boolean released;
 
+    /** Only while the node starts, on the starting thread. */
+    private boolean hidesLastIndex;
+
     // On the ticking thread:
     private long countedAtTick;
     private int stalledTicks;
@@ -108,7 +111,26 @@ final class ReplicaLogManager extends LogManagerImpl {
 
     @Override
     public ConfigurationEntry checkAndSetConfiguration(ConfigurationEntry current) {
-        return candidacy.effective(current, super.checkAndSetConfiguration(current), this);
+        ConfigurationEntry effective = candidacy.effective(current, super.checkAndSetConfiguration(current), this);
+        if (current != null && node.getNodeState() == State.STATE_UNINITIALIZED) {
+            boolean ownQuorum = effective.isStable()
+                    && effective.getConf().contains(node.getNodeId().getPeerId());
+            hidesLastIndex = effective.getConf().size() == 1 && !ownQuorum;
+        }
+        return effective;
+    }
+
+    /**
+     * A node that starts with a configuration of one voter takes its whole log for committed. That holds only for that voter itself,
+     * and not during a change. JRaft asks for the last index for this purpose right after it has read the configuration.
+     */
+    @Override
+    public long getLastLogIndex() {
+        if (hidesLastIndex) {
+            hidesLastIndex = false;
+            return 0;
+        }
+        return super.getLastLogIndex();
     }
 
     @Override

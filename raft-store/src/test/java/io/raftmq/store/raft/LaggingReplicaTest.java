@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.BallotBox;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
@@ -14,6 +16,7 @@ import io.raftmq.store.commitlog.CommitLogOptions;
 import io.raftmq.store.commitlog.LogRecord;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
+import io.raftmq.store.transport.Excess;
 import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.RequestGate;
 import java.nio.ByteBuffer;
@@ -189,6 +192,27 @@ class LaggingReplicaTest {
                 () -> b.group(GROUP).isLeader() || d.group(GROUP).isLeader());
         cluster.propose(GROUP, 1, "again ");
         assertThat(cluster.leader(GROUP).group(GROUP).membership().voters()).isEqualTo(addresses(a, b, d));
+    }
+
+    @Test
+    void aLearnerOfOneVoterDoesNotTakeItsLogForCommittedAtTheStart() throws IllegalAccessException {
+        GroupId alone = new GroupId(2, 0);
+        a.start(alone, Set.of(a.self));
+        b.start(alone, Set.of());
+        cluster.askLeader(alone, leader -> leader.addLearners(Set.of(b.self)));
+        long last = cluster.propose(alone, 5, "entry ");
+        Cluster.awaitApplied(b, alone, last);
+        a.close();
+        b.group(alone).stop();
+
+        b.start(alone, Set.of());
+        Node learner = NodeManager.getInstance().get(alone.toString(), Peers.toJraft(b.self));
+        assertThat(learner.getLastLogIndex()).isEqualTo(last);
+        BallotBox ballots =
+                (BallotBox) Excess.field(NodeImpl.class, "ballotBox").get(learner);
+        assertThat(ballots.getLastCommittedIndex())
+                .as("until a leader tells it")
+                .isZero();
     }
 
     /** Appends the joint configuration that replaces c by {@code newcomer}, then the final one, repeated as each new leader does. */
