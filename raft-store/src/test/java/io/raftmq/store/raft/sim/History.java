@@ -657,12 +657,16 @@ final class History {
         for (Replica each : running()) {
             RaftGroup group = each.group();
             text.append(String.format(
-                    "\n  %s (%s): leader %s, applied %d, log from %d, voters %s, quarantine %s",
+                    "\n  %s (%s): leader %s, applied %d, log from %d (%d bytes), lag %s, voters %s, quarantine %s",
                     each.node,
                     group.self(),
                     group.leader().map(cluster.network::node).orElse('-'),
                     each.applied(),
                     group.firstIndex(),
+                    group.logBytes(),
+                    leader().flatMap(leader -> leader.group().lag(group.self()))
+                            .map(String::valueOf)
+                            .orElse("unknown"),
                     nodes(group.membership().voters()),
                     each.quarantine));
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftmq.store.raft.sim.Coverage.Event;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestMethodOrder(MethodOrderer.MethodName.class) // the directed histories warm the JVM up
 final class RaftSimulationTest {
     private static final int HISTORIES = Integer.getInteger("raft.sim.histories", 60);
-    private static final int BATCH = Integer.getInteger("raft.sim.batch", HISTORIES > 1_000 ? 200 : 20);
+    private static final int BATCH = Integer.getInteger("raft.sim.batch", HISTORIES > 1_000 ? 100 : 20);
     private static final long SEED = Long.getLong("raft.sim.seed", 1);
     private static final long BOUND_MILLIS = 1_000 * Long.getLong("raft.sim.bound", 60);
 
@@ -39,7 +40,8 @@ final class RaftSimulationTest {
             List<AssertionError> found = Batch.run(seed, Math.min(BATCH, HISTORIES - done), BOUND_MILLIS, coverage);
             found.forEach(failure -> System.out.println(failure.getMessage()));
             failures.addAll(found);
-            System.out.println("seed " + seed + ": " + found.size() + " failed; so far " + coverage);
+            System.out.println("seed " + seed + ": " + found.size() + " failed; so far " + cpuSeconds() + " s of CPU, "
+                    + coverage);
         }
         if (!failures.isEmpty()) {
             throw new AssertionError(
@@ -53,6 +55,14 @@ final class RaftSimulationTest {
                     .as("what the histories must have exercised")
                     .allMatch(event -> coverage.of(event) > 0);
         }
+    }
+
+    private static long cpuSeconds() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElse(Duration.ZERO)
+                .toSeconds();
     }
 
     @ParameterizedTest
