@@ -7,6 +7,10 @@ package io.raftmq.client;
  * as {@link PushConsumerOptions#maxProcessing()} allows. A message whose listener fails comes again when the group's {@link GroupSettings retry policy} or the listener says, and goes to
  * the group's dead letter queue after its last attempt.
  *
+ * <p>A member leases only what its listeners will begin within about a second, and hands back what has waited for a thread for
+ * two. When a member dies, its messages come again at no cost in attempts; one that was held by a dying member twice is then
+ * processed alone, so that a message which kills the process becomes a dead letter and its neighbours do not.
+ *
  * <p>In the other {@link PushMode modes} a partition's messages are read by offset, by the members that have it. Up to where all
  * of them are done is committed every second and when the partition goes to another member, which first waits a few seconds
  * for running listeners; what was done behind that is delivered again after a crash. What fails is tried again by this
@@ -37,7 +41,8 @@ public interface PushConsumer extends AutoCloseable {
     boolean isSuperseded();
 
     /**
-     * Takes no more messages, waits up to 10 s for running listeners, acks what they did and leaves the group. Called by a
+     * Takes no more messages, hands back at once those that no listener has begun, waits up to {@link
+     * PushConsumerOptions#closeTimeout()} for running listeners, acks what they did and leaves the group. Called by a
      * listener, it waits for nothing: all that is done once the listener has returned.
      */
     @Override

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *     null: a minute, or the group's {@link GroupSettings#consumeTimeout()} if that is shorter. It bounds how soon others get
  *     what a dead consumer held
  * @param startFrom default latest
- * @param maxPendingMessages taken in and not yet handed to the listener, per partition; default 1,000
- * @param maxPendingBytes the same in bytes; default 100 MiB
+ * @param maxPendingMessages taken in and not yet handed to the listener, per partition, at most; default 1,000. A member
+ *     of a shared group takes only what its listeners will begin within about a second, by their measured pace
+ * @param maxPendingBytes the same in uncompressed bytes, which one batch may exceed; default 100 MiB
  * @param retryDelays how long a message rests after its first, second, ... failed delivery, whatever the group's policy
  *     says; the last one repeats; default none: {@link GroupSettings#retry()} says, and in modes other than shared {@link
  *     RetryPolicy#rocketMqLadder()}
@@ -44,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  *     finish what they have, and say so by {@link PushConsumer#isSuperseded}
  * @param maxProcessing how long a listener may take for a call, 1 s to 7 days; default 15 min. After that its messages are
  *     given up as failed: they come again, at another member or on another thread, while the listener may still be at them.
- *     What waited for a thread that long is given back without counting as an attempt. Stats count it, and a line is logged
+ *     Stats count it, and a line is logged
  * @param interceptors called around the listener; default none
+ * @param closeTimeout how long {@link PushConsumer#close} waits for running listeners, 0 to 7 days; default 10 s
  */
 public record PushConsumerOptions(
         String group,
@@ -66,9 +68,55 @@ public record PushConsumerOptions(
         int batchSize,
         Duration batchWait,
         Duration maxProcessing,
-        List<ConsumerInterceptor> interceptors) {
+        List<ConsumerInterceptor> interceptors,
+        Duration closeTimeout) {
 
     private static final Duration MESSAGE_GROUP_LEASE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** With the default close timeout. */
+    public PushConsumerOptions(
+            String group,
+            Map<String, String> subscriptions,
+            PushMode mode,
+            @Nullable String member,
+            int threads,
+            @Nullable Duration lease,
+            StartFrom startFrom,
+            int maxPendingMessages,
+            long maxPendingBytes,
+            List<Duration> retryDelays,
+            int attempts,
+            Duration ackDelay,
+            boolean orderly,
+            int messageGroupRun,
+            long revision,
+            int batchSize,
+            Duration batchWait,
+            Duration maxProcessing,
+            List<ConsumerInterceptor> interceptors) {
+        this(
+                group,
+                subscriptions,
+                mode,
+                member,
+                threads,
+                lease,
+                startFrom,
+                maxPendingMessages,
+                maxPendingBytes,
+                retryDelays,
+                attempts,
+                ackDelay,
+                orderly,
+                messageGroupRun,
+                revision,
+                batchSize,
+                batchWait,
+                maxProcessing,
+                interceptors,
+                CLOSE_TIMEOUT);
+    }
 
     public PushConsumerOptions {
         interceptors = List.copyOf(interceptors);
@@ -90,6 +138,7 @@ public record PushConsumerOptions(
         Checks.between(batchSize, 1, 1_000, "batchSize");
         Checks.between(batchWait, Duration.ZERO, Duration.ofSeconds(10), "batchWait");
         Checks.between(maxProcessing, Duration.ofSeconds(1), Duration.ofDays(7), "maxProcessing");
+        Checks.between(closeTimeout, Duration.ZERO, Duration.ofDays(7), "closeTimeout");
         Checks.require(revision >= 0, "the revision is not negative");
         Checks.between(ackDelay, Duration.ofMillis(1), Duration.ofSeconds(10), "ackDelay");
         Checks.between(messageGroupRun, 1, 1_000, "messageGroupRun");
@@ -128,6 +177,7 @@ public record PushConsumerOptions(
         private int batchSize = 32;
         private Duration batchWait = Duration.ZERO;
         private Duration maxProcessing = Duration.ofMinutes(15);
+        private Duration closeTimeout = CLOSE_TIMEOUT;
         private final List<ConsumerInterceptor> interceptors = new ArrayList<>();
 
         private Builder(String group) {
@@ -227,6 +277,11 @@ public record PushConsumerOptions(
             return this;
         }
 
+        public Builder closeTimeout(Duration value) {
+            closeTimeout = value;
+            return this;
+        }
+
         public Builder revision(long value) {
             revision = value;
             return this;
@@ -263,7 +318,8 @@ public record PushConsumerOptions(
                     batchSize,
                     batchWait,
                     maxProcessing,
-                    interceptors);
+                    interceptors,
+                    closeTimeout);
         }
     }
 }

@@ -15,13 +15,20 @@ public interface SimpleConsumer extends AutoCloseable {
      * Up to {@code max} messages, each this consumer's for {@code invisible}. They are all of one partition. A receive that waits hears of a
      * message in any of them as soon as it is on offer; of one that several members wait for, up to 200 ms later if it got none of the last few.
      *
+     * <p>A message that is not acked within {@code invisible} has failed an attempt. It comes again after that time <b>plus</b> the
+     * group's retry delay (by default 10 s the first time, then 30 s and more), unless {@link
+     * SimpleConsumerOptions#retryDelayAfterTimeout()} is false.
+     *
+     * <p>There may be fewer than {@code max} though more are waiting: one call returns at most 16 MiB, uncompressed, or one batch.
+     * An interrupted call throws INTERRUPTED and keeps no message leased.
+     *
      * @param max 1 to 1,000
      * @param invisible 1 s to 12 h
      * @param wait how long to wait for the first message; then the list is empty
      */
     List<MessageView> receive(int max, Duration invisible, Duration wait);
 
-    /** {@link #receive} without waiting for it. */
+    /** {@link #receive} without waiting for it. If the future is cancelled or timed out, the receive ends and keeps nothing. */
     CompletableFuture<List<MessageView>> receiveAsync(int max, Duration invisible, Duration wait);
 
     /**
@@ -68,7 +75,7 @@ public interface SimpleConsumer extends AutoCloseable {
      */
     void reject(MessageView message, String note);
 
-    /** Leaves the group. Leases still held run out by themselves. */
+    /** Ends waiting receives with no messages, and leaves the group. Leases of received messages run out by themselves. */
     @Override
     void close();
 }

@@ -15,13 +15,27 @@ import java.util.Map;
  *     change that while they run, give the new subscriptions a higher revision: those with lower ones receive nothing more,
  *     finish what they have, and fail with STALE_SUBSCRIPTION
  * @param interceptors see each message; default none
+ * @param retryDelayAfterTimeout whether a message whose invisible time ends without an ack then waits for the group's retry
+ *     delay, like any failed attempt; default true. False gives RocketMQ's meaning: it is visible as soon as that time ends. It
+ *     costs an attempt either way. Brokers older than this option always add the delay
  */
 public record SimpleConsumerOptions(
         String group,
         Map<String, String> subscriptions,
         StartFrom startFrom,
         long revision,
-        List<ConsumerInterceptor> interceptors) {
+        List<ConsumerInterceptor> interceptors,
+        boolean retryDelayAfterTimeout) {
+
+    /** With the retry delay after a timeout. */
+    public SimpleConsumerOptions(
+            String group,
+            Map<String, String> subscriptions,
+            StartFrom startFrom,
+            long revision,
+            List<ConsumerInterceptor> interceptors) {
+        this(group, subscriptions, startFrom, revision, interceptors, true);
+    }
 
     public SimpleConsumerOptions {
         interceptors = List.copyOf(interceptors);
@@ -42,6 +56,7 @@ public record SimpleConsumerOptions(
         private final Map<String, String> subscriptions = new LinkedHashMap<>();
         private StartFrom startFrom = StartFrom.latest();
         private long revision;
+        private boolean retryDelayAfterTimeout = true;
         private final List<ConsumerInterceptor> interceptors = new ArrayList<>();
 
         private Builder(String group) {
@@ -74,6 +89,11 @@ public record SimpleConsumerOptions(
             return this;
         }
 
+        public Builder retryDelayAfterTimeout(boolean value) {
+            retryDelayAfterTimeout = value;
+            return this;
+        }
+
         /** Adds an interceptor within those added before. */
         public Builder intercept(ConsumerInterceptor value) {
             interceptors.add(value);
@@ -86,7 +106,8 @@ public record SimpleConsumerOptions(
          * @throws IllegalArgumentException if a value is out of its range; the message says which
          */
         public SimpleConsumerOptions build() {
-            return new SimpleConsumerOptions(group, subscriptions, startFrom, revision, interceptors);
+            return new SimpleConsumerOptions(
+                    group, subscriptions, startFrom, revision, interceptors, retryDelayAfterTimeout);
         }
     }
 }

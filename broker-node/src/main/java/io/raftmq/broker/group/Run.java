@@ -57,6 +57,11 @@ public record Run(
         return !leased && attempt > 0 && deadlineMs != NEVER;
     }
 
+    /** The same messages with another number of attempts. */
+    public Run withAttempt(int attempts) {
+        return new Run(first, count, attempts, leaseId, deadlineMs, leased, lane, failedSinceMs, member);
+    }
+
     /** The same messages until another time. */
     Run until(long otherDeadlineMs) {
         return new Run(first, count, attempt, leaseId, otherDeadlineMs, leased, lane, failedSinceMs, member);

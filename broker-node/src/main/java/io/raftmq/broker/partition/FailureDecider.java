@@ -4,7 +4,10 @@ import io.raftmq.broker.deadletter.DeadReason;
 import io.raftmq.broker.group.ConsumerGroup;
 import io.raftmq.broker.group.OffsetRange;
 import io.raftmq.broker.group.Run;
+import io.raftmq.broker.partition.PartitionRecord.ChangeVisibility;
+import io.raftmq.broker.partition.PartitionRecord.ChangeVisibility.Why;
 import io.raftmq.broker.partition.PartitionRecord.Fail;
+import io.raftmq.broker.story.LeaseHolder;
 import io.raftmq.broker.story.Notes;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.ArrayList;
@@ -36,6 +39,7 @@ final class FailureDecider {
     private final DeadLetterDecider deadLetters;
     private final Function<String, GroupSettings> settings;
     private final RetryCounts counts;
+    private final Suspects suspects = new Suspects();
 
     FailureDecider(
             Pipeline pipeline,
@@ -53,6 +57,10 @@ final class FailureDecider {
         return settings.apply(DeadLetterNames.readerOf(group.name()));
     }
 
+    Suspects suspects() {
+        return suspects;
+    }
+
     /**
      * Attempts failed, as a consumer says.
      *
@@ -61,6 +69,7 @@ final class FailureDecider {
      */
     void failed(ConsumerGroup group, List<Run> parts, Failure failure, long time, long nowMs) {
         parts.forEach(part -> counts.failed += part.count());
+        suspects.clear(group.number(), parts);
         settle(group, parts, failure, time, (int) Math.max(0, nowMs - time));
     }
 
@@ -72,7 +81,9 @@ final class FailureDecider {
     boolean sweep(ConsumerGroup group, long time) {
         List<Run> overdue = group.outstanding().overdue(time, MOST_AT_ONCE);
         overdue.forEach(run -> counts.timedOut += run.count());
-        settle(group, overdue, new Failure(DeadReason.TIMED_OUT, Failure.BY_POLICY, ""), time, 0);
+        if (!overdue.isEmpty()) {
+            timedOut(group, overdue, time);
+        }
         // Without an attempt left and yet at rest: the limit was lowered, or too many failed at once.
         List<Run> exhausted = group.outstanding().due(time, MOST_AT_ONCE).stream()
                 .filter(run -> isExhausted(group, run))
@@ -81,6 +92,47 @@ final class FailureDecider {
         exhausted.forEach(burial::take);
         deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
         return !group.outstanding().overdue(time, 1).isEmpty() || (!burial.dead.isEmpty() && !burial.left.isEmpty());
+    }
+
+    /** Leases ran out; their terms say what that means. */
+    private void timedOut(ConsumerGroup group, List<Run> overdue, long time) {
+        List<Run> delayed = new ArrayList<>();
+        List<Run> undelayed = new ArrayList<>();
+        List<Run> uncounted = new ArrayList<>();
+        for (Run run : overdue) {
+            switch (LeaseHolder.terms(pipeline.view().memberNames.nameOf(run.member()))) {
+                case TERMS_PREFETCH -> splitPrefetched(group, run, delayed, uncounted);
+                case TERMS_NO_RETRY_DELAY -> undelayed.add(run);
+                case TERMS_DEFAULT, UNRECOGNIZED -> delayed.add(run);
+            }
+        }
+        settle(group, delayed, new Failure(DeadReason.TIMED_OUT, Failure.BY_POLICY, ""), time, 0);
+        settle(group, undelayed, new Failure(DeadReason.TIMED_OUT, 0, ""), time, 0);
+        if (!uncounted.isEmpty()) {
+            uncounted.forEach(run -> suspects.timedOut(group.number(), run));
+            List<OffsetRange> ranges = uncounted.stream().map(Run::range).toList();
+            pipeline.append(
+                    new ChangeVisibility(
+                            group.number(), Why.RELEASED, 0, LeaseDecider.relative(ranges, group.cursor())),
+                    time);
+        }
+    }
+
+    /** Only what was begun alone has failed. It is also charged with the timeouts that made it a suspect. */
+    private void splitPrefetched(ConsumerGroup group, Run run, List<Run> failed, List<Run> uncounted) {
+        long from = run.first();
+        for (long offset : suspects.alone(group.number(), run)) {
+            if (from < offset) {
+                uncounted.add(run.part(from, offset));
+            }
+            Run alone = run.part(offset, offset + 1);
+            Run charged = alone.withAttempt(alone.attempt() + Suspects.TIMEOUTS);
+            failed.add(isExhausted(group, charged) ? charged : alone);
+            from = offset + 1;
+        }
+        if (from < run.end()) {
+            uncounted.add(run.part(from, run.end()));
+        }
     }
 
     private void settle(ConsumerGroup group, List<Run> parts, Failure failure, long time, int sinceMs) {

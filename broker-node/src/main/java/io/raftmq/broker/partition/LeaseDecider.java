@@ -74,6 +74,7 @@ final class LeaseDecider {
         for (AckRun run : request.getRunsList()) {
             results.add(ack(group, run, filtered, held, done, pipeline.time(nowMs)));
         }
+        failures.suspects().clear(group.number(), held);
         once(held).forEach(part -> add(part.first(), part.count(), done));
         if (done.isEmpty()) {
             return pipeline.afterAll(results);
@@ -111,6 +112,9 @@ final class LeaseDecider {
         if (wish == Wish.FAIL) {
             failures.failed(group, changed, failure(request), time, nowMs);
             return pipeline.afterAll(results);
+        }
+        if (wish == Wish.RENEW && request.getAlone()) {
+            failures.suspects().begunAlone(group.number(), changed.get(0));
         }
         List<OffsetRange> ranges = new ArrayList<>();
         changed.forEach(part -> add(part.first(), part.count(), ranges));

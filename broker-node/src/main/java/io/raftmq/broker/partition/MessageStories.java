@@ -10,6 +10,7 @@ import io.raftmq.broker.held.HeldRun;
 import io.raftmq.broker.story.Beginning;
 import io.raftmq.broker.story.Event;
 import io.raftmq.broker.story.LastFailure;
+import io.raftmq.broker.story.LeaseHolder;
 import io.raftmq.broker.story.TimerEnd;
 import io.raftmq.broker.transaction.Decided;
 import io.raftmq.broker.transaction.OpenTransaction;
@@ -43,7 +44,7 @@ public final class MessageStories {
     /** The name of a member, empty if it is not known (any more). */
     public String member(int number) {
         String name = applied.memberNames.nameOf(number);
-        return name == null ? "" : name;
+        return name == null ? "" : LeaseHolder.member(name);
     }
 
     /** What holds the message: the queue, or, once retention has passed it, a group that still needs it; null if nothing does. */

@@ -92,6 +92,23 @@ public record QueueEntry(
         return queuedIndex != raftIndex;
     }
 
+    /** Only the first so many of its messages. */
+    public QueueEntry firstOnly(int messages) {
+        return new QueueEntry(
+                baseOffset,
+                messages,
+                raftIndex,
+                position,
+                length,
+                firstSlot,
+                storeTimeMs,
+                maxBornMs,
+                bytesBefore,
+                queuedIndex,
+                tagSummary,
+                hasTraits);
+    }
+
     /** The same with its batch at another place in the log. */
     QueueEntry lyingAt(long index, int at) {
         return new QueueEntry(

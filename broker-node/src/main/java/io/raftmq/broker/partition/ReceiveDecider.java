@@ -6,6 +6,7 @@ import io.raftmq.broker.group.OffsetRange;
 import io.raftmq.broker.partition.PartitionRecord.Ack;
 import io.raftmq.broker.partition.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.PartitionRecord.StartShared;
+import io.raftmq.broker.story.LeaseHolder;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import java.util.List;
@@ -141,8 +142,8 @@ final class ReceiveDecider {
             // The plans are dropped; the receive that follows makes its own.
             return new Decision.Done<>(Received.ON_OFFER);
         }
-        Leasing leasing =
-                new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), request.getMember(), time);
+        String holder = LeaseHolder.name(request.getMember(), request.getTerms(), Checks.MAX_MEMBER_BYTES);
+        Leasing leasing = new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), holder, time);
         leasing.apply(due, ways);
         ProposedEntry entry = expiry.expire(group, due.expired(), fresh.kept(), time);
         entry = entry == null ? leasing.last() : entry;
@@ -152,7 +153,8 @@ final class ReceiveDecider {
                     : answer(Received.NOTHING, waitFor);
         }
         long expired = sum(due.expired()) + fresh.expired();
-        Received received = new Received(budget.batches(), leasing.leases(), expired);
+        List<Long> suspects = failures.suspects().among(group.number(), leasing.leases());
+        Received received = new Received(budget.batches(), leasing.leases(), expired, false, suspects);
         if (waitFor != null || leasing.mustCommit()) {
             return answer(received, entry);
         }

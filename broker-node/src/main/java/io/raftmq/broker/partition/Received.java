@@ -9,14 +9,21 @@ import java.util.List;
  * @param leases the runs leased
  * @param expired messages that were not delivered since their time to live was over
  * @param onOffer there is something to lease, and it was left where it is since the request only watches
+ * @param suspects offsets of the leased messages that are to be processed alone; see {@link Suspects}
  */
-public record Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer) {
+public record Received(
+        List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer, List<Long> suspects) {
     static final Received NOTHING = new Received(List.of(), List.of(), 0);
     static final Received ON_OFFER = new Received(List.of(), List.of(), 0, true);
 
     public Received {
         batches = List.copyOf(batches);
         leases = List.copyOf(leases);
+        suspects = List.copyOf(suspects);
+    }
+
+    public Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer) {
+        this(batches, leases, expired, onOffer, List.of());
     }
 
     Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired) {

@@ -38,6 +38,11 @@ final class Bucket {
         return wait < 0 ? 0 : 1 + (long) (Math.min(wait, Math.max(whole, ASK_AGAIN_SECONDS)) * 1e9);
     }
 
+    /** One of so many equal parts of a second's worth; at least 1. */
+    int partOfASecond(int parts) {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, unitsPerSecond / parts));
+    }
+
     /** Takes units, whether they are earned or not. */
     void take(long units, double share, long nowNanos) {
         debt.updateAndGet(before -> new Debt(owed(before, nowNanos) + units, share, nowNanos));

@@ -19,6 +19,14 @@ final class Limits {
                 bytes == null ? 0 : bytes.waitNanos(share, nowNanos));
     }
 
+    Allowance allowance(double share, int partitions, long nowNanos) {
+        long wait = waitNanos(share, nowNanos);
+        return new Allowance(
+                wait == 0 ? 0 : (int) Math.min(Quotas.MAX_RECEIVE_WAIT_MS, 1 + wait / 1_000_000),
+                messages == null ? Integer.MAX_VALUE : messages.partOfASecond(partitions),
+                bytes == null ? Integer.MAX_VALUE : bytes.partOfASecond(partitions));
+    }
+
     void take(long messageCount, long byteCount, double share, long nowNanos) {
         if (messages != null) {
             messages.take(messageCount, share, nowNanos);

@@ -3,6 +3,7 @@ package io.raftmq.broker.quota;
 import io.raftmq.client.wire.proto.QuotaKind;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Quota;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Quota#EACH} of its kind. When quotas change all buckets begin anew. Thread-safe.
  */
 public final class Quotas {
+    /** A consumer asks again after this time at the latest, so it soon notices that a quota was raised or deleted. */
+    static final int MAX_RECEIVE_WAIT_MS = 3_000;
+
     /** Those who have buckets at a time; clients choose their names as they like. */
     private static final int MAX_BUCKETS = 20_000;
 
@@ -62,7 +66,28 @@ public final class Quotas {
 
     /** Milliseconds to wait before anything may be received; 0 = now. What is received is counted afterwards. */
     public int receive(Drawers drawers) {
-        return draw(drawers, false, 0, 0, refusedReceives);
+        return Math.min(MAX_RECEIVE_WAIT_MS, draw(drawers, false, 0, 0, refusedReceives));
+    }
+
+    /** Whether there is no quota at all. */
+    public boolean isEmpty() {
+        return settings.get().isEmpty();
+    }
+
+    /** What one answer may carry, so that one from each of the topic's partitions makes a second's worth. Counts nothing. */
+    public Allowance allowance(Drawers drawers, int partitions) {
+        Book now = book();
+        long nanos = monotonicNanos.getAsLong();
+        Allowance allowed = Allowance.UNLIMITED;
+        for (Limits limits : Arrays.asList(
+                limits(now, QuotaKind.QUOTA_TOPIC, drawers.topic, false, nanos),
+                limits(now, QuotaKind.QUOTA_GROUP, drawers.group, false, nanos),
+                limits(now, QuotaKind.QUOTA_CLIENT, drawers.client, false, nanos))) {
+            if (limits != null) {
+                allowed = allowed.and(limits.allowance(drawers.share, partitions, nanos));
+            }
+        }
+        return allowed;
     }
 
     /** So much was received. */

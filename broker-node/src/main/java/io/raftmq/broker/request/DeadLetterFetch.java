@@ -4,6 +4,7 @@ import io.raftmq.broker.deadletter.DeadLetter;
 import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.DeadLetterQueues;
 import io.raftmq.broker.partition.QueueEntry;
+import io.raftmq.broker.quota.Allowance;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.Poll;
 import io.raftmq.client.wire.ErrorCode;
@@ -41,7 +42,8 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
                     "number " + request.getOffset() + " is above the next dead letter's, " + end);
             return Attempt.ANSWERED;
         }
-        List<DeadLetter> letters = queues.scan(group, request.getOffset(), MOST_LETTERS);
+        Allowance allowed = flow.allowance(call, request.getTopicUid(), null);
+        List<DeadLetter> letters = queues.scan(group, request.getOffset(), Math.min(MOST_LETTERS, allowed.messages()));
         if (letters.isEmpty() && !last) {
             return Attempt.WAITING;
         }
@@ -51,7 +53,7 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
         long bytes = 0;
         for (DeadLetter letter : letters) {
             bytes += letter.at().length();
-            if (!messages.isEmpty() && bytes > Waits.bytes(request.getMaxBytes())) {
+            if (!messages.isEmpty() && bytes > Math.min(Waits.bytes(request.getMaxBytes()), allowed.bytes())) {
                 break;
             }
             messages.add(DeadLetterQueues.entryOf(letter));

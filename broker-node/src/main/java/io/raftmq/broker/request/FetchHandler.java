@@ -130,16 +130,18 @@ final class FetchHandler implements ApiHandler {
             if (!last && beginsPause(flow.pause(leader, batches))) {
                 return Attempt.WAITING;
             }
-            long messages = batches.stream().mapToLong(QueueEntry::count).sum();
-            flow.received(call, request.getTopicUid(), Fences.group(request), messages, batches);
+            String group = Fences.group(request);
+            FetchCut cut =
+                    FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
+            flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
             leader.answerWithBatches(
                     call,
                     FetchResponse.newBuilder()
-                            .addAllBatches(BatchRefs.of(batches))
+                            .addAllBatches(BatchRefs.of(cut.batches()))
                             .setLogStartOffset(start)
                             .setEndOffset(end)
                             .build(),
-                    batches);
+                    cut.batches());
             return Attempt.ANSWERED;
         }
 

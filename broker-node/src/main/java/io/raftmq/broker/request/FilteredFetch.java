@@ -167,17 +167,23 @@ final class FilteredFetch implements Poll {
     }
 
     private void answer(LeaderContext leader) {
-        List<BatchRef> refs = BatchRefs.of(found);
+        String group = Fences.group(request);
+        FetchCut cut = FetchCut.of(found, passing::get, flow.allowance(call, request.getTopicUid(), group));
+        List<QueueEntry> sent = cut.batches();
+        List<BatchRef> refs = BatchRefs.of(sent);
         FetchResponse.Builder header = FetchResponse.newBuilder()
                 .setLogStartOffset(leader.machine().logStartOffset())
                 .setEndOffset(leader.machine().endOffset())
-                .setNextOffset(position);
+                .setNextOffset(
+                        sent.equals(found)
+                                ? position
+                                : sent.get(sent.size() - 1).endOffset());
         for (int i = 0; i < refs.size(); i++) {
+            int count = refs.get(i).getCount();
             header.addBatches(refs.get(i).toBuilder()
-                    .addAllPassing(SlotRuns.of(passing.get(i), refs.get(i).getCount())));
+                    .addAllPassing(SlotRuns.of(passing.get(i).get(0, count), count)));
         }
-        long messages = passing.stream().mapToLong(BitSet::cardinality).sum();
-        flow.received(call, request.getTopicUid(), Fences.group(request), messages, found);
-        leader.answerWithBatches(call, header.build(), found);
+        flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
+        leader.answerWithBatches(call, header.build(), sent);
     }
 }

@@ -3,6 +3,7 @@ package io.raftmq.broker.request;
 import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.partition.QueueEntry;
+import io.raftmq.broker.quota.Allowance;
 import io.raftmq.broker.quota.CatchUpPace;
 import io.raftmq.broker.quota.LeaderShares;
 import io.raftmq.broker.quota.Pause;
@@ -53,6 +54,17 @@ final class FlowControl {
     /** Whether anything may be received from a topic, for a group or (null) by who is in none; if not, the call is failed. */
     boolean admitsReceive(Call call, long topicUid, @Nullable String group) {
         return noWait(call, quotas.receive(drawers(call, topicUid, group)));
+    }
+
+    /** What the quotas allow the next answer of one of the topic's partitions to carry. */
+    Allowance allowance(Call call, long topicUid, @Nullable String group) {
+        if (quotas.isEmpty()) {
+            return Allowance.UNLIMITED;
+        }
+        MetadataImage now = image.get();
+        int partitions =
+                now.topic(topicUid).map(topic -> now.partitionsOf(topic).size()).orElse(1);
+        return quotas.allowance(drawers(call, topicUid, group), Math.max(1, partitions));
     }
 
     /** Messages were handed out, with their whole batches. */

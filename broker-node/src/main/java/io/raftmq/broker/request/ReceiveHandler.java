@@ -5,6 +5,7 @@ import io.raftmq.broker.net.Call;
 import io.raftmq.broker.runtime.BrokerCounters;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import java.util.function.LongSupplier;
 
@@ -15,6 +16,7 @@ final class ReceiveHandler implements ApiHandler {
     private final BrokerCounters counters;
     private final FlowControl flow;
     private final LongSupplier monotonicNanos;
+    private final CancelledReceives cancelled = new CancelledReceives();
 
     ReceiveHandler(
             PartitionLookup partitions,
@@ -38,7 +40,13 @@ final class ReceiveHandler implements ApiHandler {
                 .setStart(start(asked))
                 .build();
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
-        if (partition != null && flow.admitsReceive(call, request.getTopicUid(), asked.getGroup())) {
+        if (partition != null && asked.getCancel()) {
+            cancelled.add(asked.getCancelId());
+            partition.submit(call, leader -> {
+                leader.retryPolls();
+                call.answer(ReceiveResponse.newBuilder().setCancelled(true).build());
+            });
+        } else if (partition != null && flow.admitsReceive(call, request.getTopicUid(), asked.getGroup())) {
             Filter filter = filters.get(call, asked);
             if (filter == null) {
                 return;
@@ -52,7 +60,8 @@ final class ReceiveHandler implements ApiHandler {
                 if (!leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
                     return;
                 }
-                ReceivePoll poll = new ReceivePoll(call, partition, counters, request, filter, deadline, flow);
+                ReceivePoll poll =
+                        new ReceivePoll(call, partition, counters, request, filter, deadline, flow, cancelled);
                 if (sifts || request.getMaxWaitMs() > 0) {
                     leader.attemptOrPark(poll);
                 } else {

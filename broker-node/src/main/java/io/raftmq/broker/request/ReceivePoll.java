@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.Outcome;
 import io.raftmq.broker.partition.Portion;
 import io.raftmq.broker.partition.Received;
 import io.raftmq.broker.partition.Sifting;
+import io.raftmq.broker.quota.Allowance;
 import io.raftmq.broker.runtime.BrokerCounters;
 import io.raftmq.broker.runtime.GroupScreen;
 import io.raftmq.broker.runtime.LeaderContext;
@@ -37,6 +38,10 @@ final class ReceivePoll implements Poll {
     private final Filter filter;
     private final long deadlineNanos;
     private final FlowControl flow;
+    private final CancelledReceives cancelled;
+    /** It waits for a quota, which may be its client's alone. */
+    private boolean throttled;
+
     private long retryAtMs = Long.MAX_VALUE;
 
     ReceivePoll(
@@ -46,7 +51,9 @@ final class ReceivePoll implements Poll {
             ReceiveRequest request,
             Filter filter,
             long deadlineNanos,
-            FlowControl flow) {
+            FlowControl flow,
+            CancelledReceives cancelled) {
+        this.cancelled = cancelled;
         this.flow = flow;
         this.counters = counters;
         this.call = call;
@@ -73,7 +80,7 @@ final class ReceivePoll implements Poll {
 
     @Override
     public @Nullable String sharesFate() {
-        return request.getGroup();
+        return throttled || cancelled.contains(request.getCancelId()) ? null : request.getGroup();
     }
 
     @Override
@@ -82,13 +89,24 @@ final class ReceivePoll implements Poll {
             call.abandon(); // nothing is leased to who is gone
             return Attempt.ANSWERED;
         }
+        // Asked at each try: while this receive was parked, others may have used up the quota.
+        Allowance allowed = flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
+        throttled = allowed.waitMs() > 0;
+        if (cancelled.contains(request.getCancelId()) || (throttled && last)) {
+            call.answer(ReceiveResponse.getDefaultInstance());
+            return Attempt.ANSWERED;
+        }
+        if (throttled) {
+            retryAtMs = leader.nowMs() + allowed.waitMs();
+            return Attempt.WAITING;
+        }
         GroupScreen known = known(leader);
         Failure unreadable = known == null ? null : known.takeFailure();
         if (unreadable != null) {
             call.fail(unreadable);
             return Attempt.ANSWERED;
         }
-        Decision<Received> decision = decide(leader, known, last);
+        Decision<Received> decision = decide(leader, within(allowed), known, last);
         if (decision instanceof Decision.Refused<Received> refused) {
             if (refused.code() == ErrorCode.BUSY && !last && request.getMaxWaitMs() > 0) {
                 retryAtMs = leader.nowMs() + refused.retryAfterMs();
@@ -133,12 +151,22 @@ final class ReceivePoll implements Poll {
         return from < 0 ? null : leader.screens().of(request.getGroup(), filter, from);
     }
 
-    private Decision<Received> decide(LeaderContext leader, @Nullable GroupScreen known, boolean last) {
+    private ReceiveRequest within(Allowance allowed) {
+        return allowed.equals(Allowance.UNLIMITED)
+                ? request
+                : request.toBuilder()
+                        .setMaxMessages(Math.min(request.getMaxMessages(), allowed.messages()))
+                        .setMaxBytes(Math.min(request.getMaxBytes(), allowed.bytes()))
+                        .build();
+    }
+
+    private Decision<Received> decide(
+            LeaderContext leader, ReceiveRequest allowed, @Nullable GroupScreen known, boolean last) {
         if (filter == Filter.ALL) {
-            return leader.leader().decideReceive(request, leader.nowMs());
+            return leader.leader().decideReceive(allowed, leader.nowMs());
         }
         Sifting sifting = known == null ? Sifting.nothingKnown() : new Sifting(known.screen(), last);
-        return leader.leader().decideReceive(request, sifting, leader.nowMs());
+        return leader.leader().decideReceive(allowed, sifting, leader.nowMs());
     }
 
     private void settled(LeaderContext leader, Outcome outcome, Received received, boolean last) {
@@ -155,7 +183,7 @@ final class ReceivePoll implements Poll {
     }
 
     private void answer(LeaderContext leader, Received received) {
-        ReceiveResponse.Builder header = ReceiveResponse.newBuilder();
+        ReceiveResponse.Builder header = ReceiveResponse.newBuilder().addAllSuspects(received.suspects());
         received.leases()
                 .forEach(run -> header.addLeases(Lease.newBuilder()
                         .setFirstOffset(run.firstOffset())

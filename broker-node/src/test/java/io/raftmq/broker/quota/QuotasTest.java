@@ -99,6 +99,18 @@ class QuotasTest {
         assertThat(quotas.refusedReceives()).isEqualTo(1);
     }
 
+    @Test
+    void anAnswerCarriesItsPartitionsPartOfASecondAndNoWaitIsLong() {
+        set(new Quota(QuotaKind.QUOTA_GROUP, "g", 0, 0, 100, 0));
+        set(new Quota(QuotaKind.QUOTA_TOPIC, "t", 0, 0, 1_000, 4_000));
+        Drawers g = new Drawers("t", "g", "c", 1);
+        assertThat(quotas.allowance(g, 4)).isEqualTo(new Allowance(0, 25, 1_000));
+        assertThat(quotas.allowance(new Drawers("u", "h", "c", 1), 4)).isEqualTo(Allowance.UNLIMITED);
+        quotas.received(g, 1, 1_000_000);
+        assertThat(quotas.allowance(g, 4).waitMs()).isEqualTo(3_000);
+        assertThat(quotas.receive(g)).isEqualTo(3_000);
+    }
+
     /** A node that just started leads next to nothing; what it hands out then would take it half a minute to earn. */
     @Test
     void whatWasTakenWithASmallShareIsEarnedWithTheOneThatCameAfter() {

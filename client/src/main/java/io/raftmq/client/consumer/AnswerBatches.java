@@ -1,5 +1,6 @@
 package io.raftmq.client.consumer;
 
+import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.RecordBatch;
 import io.raftmq.client.wire.proto.BatchRef;
@@ -31,6 +32,17 @@ public final class AnswerBatches {
 
         Bytes(ByteBuffer encoded) {
             this.encoded = encoded;
+        }
+
+        /**
+         * The uncompressed size, as the batch's head gives it; 0 once it is decoded.
+         *
+         * @throws MalformedException if the head was damaged
+         */
+        int bytesToDecode() {
+            return decoded == null
+                    ? BatchHeader.read(encoded, encoded.position()).uncompressedSize()
+                    : 0;
         }
 
         RecordBatch batch() {

@@ -146,7 +146,7 @@ public final class FetchingPullConsumer implements PullConsumer {
 
     @Override
     public List<MessageView> poll(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = Deadlines.after(timeout);
         List<MessageView> messages = new ArrayList<>();
         while (true) {
             if (closed) {
@@ -162,6 +162,17 @@ public final class FetchingPullConsumer implements PullConsumer {
 
     private void pollOnce(List<MessageView> out) {
         List<PartitionReader> all = List.copyOf(readers.values());
+        all.forEach(PartitionReader::mark);
+        try {
+            pollEach(all, out);
+        } catch (RuntimeException | Error e) {
+            out.clear();
+            all.forEach(PartitionReader::returnToMark);
+            throw e;
+        }
+    }
+
+    private void pollEach(List<PartitionReader> all, List<MessageView> out) {
         turn++;
         for (int i = 0; i < all.size() && out.size() < options.maxPollMessages(); i++) {
             PartitionReader reader = all.get(Math.floorMod(turn + i, all.size()));

@@ -53,7 +53,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
 
     @Override
     public synchronized List<MessageView> poll(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = Deadlines.after(timeout);
         working = null;
         watch.pollBegins();
         try {
@@ -107,8 +107,19 @@ public final class GroupStreamConsumer implements StreamConsumer {
             PartitionReader reader = partition.reader();
             if (reader != null) {
                 doneBefore.put(reader, reader.position());
+                reader.mark();
             }
         }
+        try {
+            pollEach(all, out);
+        } catch (RuntimeException | Error e) {
+            out.clear();
+            doneBefore.keySet().forEach(PartitionReader::returnToMark);
+            throw e;
+        }
+    }
+
+    private void pollEach(List<StreamPartition> all, List<MessageView> out) {
         turn++;
         for (int i = 0; i < all.size() && out.size() < options.maxPollMessages(); i++) {
             member.read(all.get(Math.floorMod(turn + i, all.size())), out, options.maxPollMessages());

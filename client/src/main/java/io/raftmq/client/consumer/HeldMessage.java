@@ -10,18 +10,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldMessage {
     private final MessageView message;
+    private final boolean suspect;
     private long leaseId;
     private long deadlineNanos;
     private boolean renewing;
     private boolean lost;
     private boolean begun;
+    private boolean pending = true;
     /** Since when it is with the listener's threads; 0 = it waits for its turn, which is bounded by others'. */
     private long handedNanos;
 
     private @Nullable Consumer<LeasedOffset> outcome;
 
-    /** @param deadlineNanos until when the lease surely holds, by this process's monotonic clock */
-    HeldMessage(MessageView message, long leaseId, long deadlineNanos) {
+    /**
+     * @param deadlineNanos until when the lease surely holds, by this process's monotonic clock
+     * @param suspect whether it may be what killed earlier consumers, and is to be processed alone
+     */
+    HeldMessage(MessageView message, long leaseId, long deadlineNanos, boolean suspect) {
+        this.suspect = suspect;
         this.message = message;
         this.leaseId = leaseId;
         this.deadlineNanos = deadlineNanos;
@@ -29,6 +35,22 @@ final class HeldMessage {
 
     MessageView message() {
         return message;
+    }
+
+    boolean isSuspect() {
+        return suspect;
+    }
+
+    /** It no longer waits for a listener; true the first time only. */
+    synchronized boolean endPending() {
+        boolean was = pending;
+        pending = false;
+        return was;
+    }
+
+    /** Whether its outcome is decided. */
+    synchronized boolean isSettled() {
+        return outcome != null;
     }
 
     synchronized long leaseId() {
@@ -55,16 +77,21 @@ final class HeldMessage {
         return true;
     }
 
-    /**
-     * Ends it if it has been with the listener, or has waited for one of its threads, for longer than it may.
-     *
-     * @param hung what then becomes of one whose listener runs
-     * @param waiting what then becomes of one whose listener was not called
-     */
-    synchronized void endIfOverdue(long boundNanos, Consumer<HeldMessage> hung, Consumer<HeldMessage> waiting) {
-        if (outcome == null && handedNanos != 0 && System.nanoTime() - handedNanos >= boundNanos) {
-            (begun ? hung : waiting).accept(this);
+    /** Calls {@code end} if it has been with the listener for longer than it may. */
+    synchronized void endIfHung(long boundNanos, Consumer<HeldMessage> end) {
+        if (begun && outcome == null && System.nanoTime() - handedNanos >= boundNanos) {
+            end.accept(this);
         }
+    }
+
+    /** Whether it has been waiting for one of the listener's threads for so long. */
+    synchronized boolean hasWaited(long nanos) {
+        return !begun && outcome == null && handedNanos != 0 && System.nanoTime() - handedNanos >= nanos;
+    }
+
+    /** As {@link #settle}, unless the listener was called. */
+    synchronized boolean settleIfNotBegun(Consumer<LeasedOffset> then) {
+        return !begun && settle(then);
     }
 
     /** Whether the lease has run out or was taken away. */

@@ -1,31 +1,30 @@
 package io.raftmq.client.consumer;
 
 import io.raftmq.client.FailureCode;
-import io.raftmq.client.Lease;
-import io.raftmq.client.MessageView;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckResponse;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
-import io.raftmq.client.wire.proto.DeadLetterInfo;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +40,29 @@ final class LeaseCalls {
 
     private static final Duration ACK_PATIENCE = Duration.ofSeconds(30);
 
+    /** A consumer that closes does not wait long for a broker in trouble. */
+    private static final Duration CANCEL_PATIENCE = Duration.ofSeconds(1);
+    /** Brokers refuse a request with more. */
+    private static final int MAX_RUNS = 1_000;
+    /** One answer is decoded up to so many uncompressed bytes. */
+    static final int MAX_DECODED_BYTES = 16 << 20;
+
+    /**
+     * One receive.
+     *
+     * @param maxBytes of the answer, as stored
+     * @param maxDecodedBytes of its messages, uncompressed; what was leased beyond that is handed back
+     * @param cancelId from {@link #newCancelId}
+     */
+    record Receive(
+            int max,
+            int maxBytes,
+            long maxDecodedBytes,
+            Duration invisible,
+            Duration hold,
+            LeaseTerms terms,
+            long cancelId) {}
+
     /** Whatever topic has the name. */
     private static final long ANY_TOPIC = 0;
 
@@ -50,6 +72,8 @@ final class LeaseCalls {
     private final Membership membership;
     private final StartFrom startFrom;
     private final Ordering ordering;
+    /** How well the last answer was compressed; the next receive asks for as much less. */
+    private volatile double expansion = 1;
 
     LeaseCalls(
             LeaderCalls leaders, ClientThreads threads, Membership membership, StartFrom startFrom, Ordering ordering) {
@@ -80,29 +104,48 @@ final class LeaseCalls {
         return topicUid == ANY_TOPIC ? null : new LeaderCalls.Tie(topicUid, whenGone);
     }
 
+    static long newCancelId() {
+        return UUID.randomUUID().getLeastSignificantBits();
+    }
+
     /**
      * Messages of one partition.
      *
      * @param wanted false gives up between attempts
-     * @return completes on the decoding thread, or with a failure on another of the client's
+     * @return completes on one of the client's threads
      */
-    CompletableFuture<List<MessageView>> receive(
-            TopicPartition from, int max, int maxBytes, Duration invisible, Duration wait, BooleanSupplier wanted) {
+    CompletableFuture<Leased> receive(TopicPartition from, Receive what, BooleanSupplier wanted) {
         ReceiveRequest.Builder request = ReceiveRequest.newBuilder()
-                .setMaxMessages(max)
-                .setMaxBytes(maxBytes)
-                .setInvisibleMs(Math.toIntExact(invisible.toMillis()));
-        return ask(from, request, wait, wanted)
-                .thenApplyAsync(reply -> decode(from, request.getTopicUid(), reply), threads::decode);
+                .setMaxMessages(what.max())
+                .setMaxBytes((int) Math.max(1, Math.min(what.maxBytes(), what.maxDecodedBytes() / expansion)))
+                .setInvisibleMs(Math.toIntExact(what.invisible().toMillis()))
+                .setTerms(what.terms())
+                .setCancelId(what.cancelId());
+        return ask(from, request, what.hold(), RECEIVE_PATIENCE, wanted)
+                .thenComposeAsync(
+                        reply -> decode(from, request.getTopicUid(), reply, what.maxDecodedBytes()), threads::decode);
+    }
+
+    /** Ends the parked receives with this id. Completes with whether the broker did that; never fails. */
+    CompletableFuture<Boolean> cancel(TopicPartition partition, long cancelId) {
+        ReceiveRequest.Builder request =
+                ReceiveRequest.newBuilder().setWatch(true).setCancel(true).setCancelId(cancelId);
+        return ask(partition, request, Duration.ZERO, CANCEL_PATIENCE, () -> true)
+                .handle((reply, failure) -> failure == null && reply.header().getCancelled())
+                .completeOnTimeout(false, 2 * CANCEL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Leases nothing; completes when a receive would get something, or the wait is over. */
     CompletableFuture<?> watch(TopicPartition partition, Duration wait, BooleanSupplier wanted) {
-        return ask(partition, ReceiveRequest.newBuilder().setWatch(true), wait, wanted);
+        return ask(partition, ReceiveRequest.newBuilder().setWatch(true), wait, RECEIVE_PATIENCE, wanted);
     }
 
     private CompletableFuture<Reply<ReceiveResponse>> ask(
-            TopicPartition from, ReceiveRequest.Builder request, Duration wait, BooleanSupplier wanted) {
+            TopicPartition from,
+            ReceiveRequest.Builder request,
+            Duration wait,
+            Duration patience,
+            BooleanSupplier wanted) {
         ConsumedTopic consumed = ConsumedTopic.of(from.topic());
         request.setGroup(membership.group())
                 .setDeadLettersOf(consumed.deadLettersOf())
@@ -122,7 +165,7 @@ final class LeaseCalls {
                 uid -> request.setTopicUid(uid).build(),
                 ReceiveResponse.parser(),
                 wait,
-                RECEIVE_PATIENCE,
+                patience,
                 wanted));
     }
 
@@ -137,58 +180,69 @@ final class LeaseCalls {
         request.setStartTimeMs(time == null ? 0 : time.toEpochMilli());
     }
 
-    private List<MessageView> decode(TopicPartition from, long uid, Reply<ReceiveResponse> reply) {
+    private CompletableFuture<Leased> decode(
+            TopicPartition from, long uid, Reply<ReceiveResponse> reply, long maxBytes) {
         StoredBatches.Source source = new StoredBatches.Source(from.topic(), uid, from.partition());
-        Map<Long, MessageView> byOffset = new HashMap<>();
-        List<AnswerBatches.Part> parts;
+        Leased leased;
         try {
-            parts = AnswerBatches.split(reply.header().getBatchesList(), reply.payload());
-        } catch (MalformedException e) {
-            LOG.warn(
-                    "group {}: {}: an answer came damaged, its messages are received again after their leases: {}",
-                    membership.group(),
-                    from,
-                    e.getMessage());
-            return List.of();
+            leased = Leased.decode(source, reply.header(), reply.payload(), maxBytes);
+        } catch (OutOfMemoryError e) {
+            var unused = of(uid).handBack(from, Leased.unwanted(reply.header()).surplus());
+            throw e;
         }
-        for (AnswerBatches.Part part : parts) {
-            try {
-                for (MessageView message : StoredBatches.read(source, part)) {
-                    byOffset.put(message.offset(), message);
-                }
-            } catch (MalformedException e) {
-                LOG.warn(
-                        "group {}: {}: the batch at offset {} came damaged, it is received again after its lease: {}",
+        if (!leased.messages().isEmpty()) {
+            expansion = leased.expansion();
+        }
+        // A timeout of a prefetch lease is no attempt, so a batch that never decodes would otherwise come for ever.
+        List<LeasedOffset> undecodable = leased.damaged().stream()
+                .filter(message -> leased.suspects().contains(message.offset()))
+                .toList();
+        if (!undecodable.isEmpty()) {
+            Failure damaged = new Failure(null, false, "its batch cannot be decoded");
+            var unused = logged(from, "failing", of(uid).fail(from, LeasedOffset.runs(undecodable), damaged));
+        }
+        return leased.surplus().isEmpty()
+                ? CompletableFuture.completedFuture(leased)
+                : of(uid).handBack(from, leased.surplus())
+                        .thenApply(done -> leased)
+                        .completeOnTimeout(leased, CANCEL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Makes messages visible at once, without counting an attempt. Never fails: a failure is logged. */
+    CompletableFuture<?> handBack(TopicPartition in, List<LeasedOffset> messages) {
+        return logged(in, "handing back", change(in, LeasedOffset.runs(messages), Duration.ZERO));
+    }
+
+    private CompletableFuture<?> logged(TopicPartition in, String what, CompletableFuture<?> request) {
+        return Completion.after(
+                request,
+                answer -> {},
+                failure -> LOG.warn(
+                        "group {}: {}: {} messages did not succeed, they come again when their leases end: {}",
                         membership.group(),
-                        from,
-                        part.ref().getBaseOffset(),
-                        e.getMessage());
-            }
+                        in,
+                        what,
+                        failure.summary()));
+    }
+
+    /** Sends the runs in as many requests as brokers need; the answers are in the order of the runs. */
+    private static <A> CompletableFuture<List<A>> split(
+            List<AckRun> runs, Function<List<AckRun>, CompletableFuture<A>> send) {
+        List<CompletableFuture<A>> requests = new ArrayList<>();
+        for (int from = 0; from < runs.size(); from += MAX_RUNS) {
+            requests.add(send.apply(runs.subList(from, Math.min(runs.size(), from + MAX_RUNS))));
         }
-        Map<Long, DeadLetterInfo> letters = new HashMap<>();
-        reply.header().getDeadLettersList().forEach(letter -> letters.put(letter.getNumber(), letter));
-        List<MessageView> leased = new ArrayList<>();
-        for (io.raftmq.client.wire.proto.Lease run : reply.header().getLeasesList()) {
-            Lease lease = new Lease(run.getLeaseId(), Instant.ofEpochMilli(run.getDeadlineMs()));
-            for (long offset = run.getFirstOffset(); offset < run.getFirstOffset() + run.getCount(); offset++) {
-                MessageView message = byOffset.get(offset);
-                if (message == null && byOffset.isEmpty()) {
-                    break; // a run as long as it likes over nothing: nothing to walk through
-                }
-                if (message != null) {
-                    DeadLetterInfo letter = letters.get(offset);
-                    leased.add(
-                            letter == null
-                                    ? message.withDelivery(run.getAttempt(), lease)
-                                    : StoredBatches.dead(message, run.getAttempt(), lease, letter));
-                }
-            }
-        }
-        return leased;
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> requests.stream().map(CompletableFuture::join).toList());
     }
 
     /** One result a run: 0, or the wire's error code. */
     CompletableFuture<List<Integer>> ack(TopicPartition in, List<AckRun> runs) {
+        return split(runs, some -> sendAck(in, some))
+                .thenApply(answers -> answers.stream().flatMap(List::stream).toList());
+    }
+
+    private CompletableFuture<List<Integer>> sendAck(TopicPartition in, List<AckRun> runs) {
         ConsumedTopic consumed = ConsumedTopic.of(in.topic());
         AckRequest.Builder request = AckRequest.newBuilder()
                 .setGroup(membership.group())
@@ -214,6 +268,16 @@ final class LeaseCalls {
                 in, runs, ChangeInvisibleRequest.newBuilder().setInvisibleMs(Math.toIntExact(invisible.toMillis())));
     }
 
+    /** Renews the lease of a suspect, and says that it is about to be processed alone. */
+    CompletableFuture<ChangeInvisibleResponse> beginAlone(TopicPartition in, LeasedOffset message, Duration invisible) {
+        return change(
+                in,
+                LeasedOffset.runs(List.of(message)),
+                ChangeInvisibleRequest.newBuilder()
+                        .setAlone(true)
+                        .setInvisibleMs(Math.toIntExact(invisible.toMillis())));
+    }
+
     /** Ends leases as failed attempts. */
     CompletableFuture<ChangeInvisibleResponse> fail(TopicPartition in, List<AckRun> runs, Failure failure) {
         Duration delay = failure.delay();
@@ -229,6 +293,15 @@ final class LeaseCalls {
     }
 
     private CompletableFuture<ChangeInvisibleResponse> change(
+            TopicPartition in, List<AckRun> runs, ChangeInvisibleRequest.Builder request) {
+        return split(runs, some -> sendChange(in, some, request.clone())).thenApply(answers -> {
+            ChangeInvisibleResponse.Builder all = ChangeInvisibleResponse.newBuilder();
+            answers.forEach(all::mergeFrom);
+            return all.build();
+        });
+    }
+
+    private CompletableFuture<ChangeInvisibleResponse> sendChange(
             TopicPartition in, List<AckRun> runs, ChangeInvisibleRequest.Builder request) {
         ConsumedTopic consumed = ConsumedTopic.of(in.topic());
         request.setGroup(membership.group())

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 /** The {@link PushConsumer}: one {@link PartitionIntake} for each partition of each topic. */
 public final class LeasePushConsumer implements PushConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(LeasePushConsumer.class);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(10);
+    /** For the cluster's answers to the last outcomes, after the listeners have ended. */
+    private static final Duration SETTLE_WAIT = Duration.ofSeconds(10);
+
     private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(5);
     private static final Duration LEAST_RENEWAL_TURN = Duration.ofMillis(200);
 
@@ -35,6 +37,8 @@ public final class LeasePushConsumer implements PushConsumer {
     private final PushCounters counters = new PushCounters();
     private final ConcurrentHashMap<TopicPartition, PartitionIntake> intakes = new ConcurrentHashMap<>();
     private final ListenerThreads listeners;
+    private final Prefetch prefetch;
+    private final Isolation isolation;
     private boolean started;
     private volatile boolean closed;
 
@@ -49,6 +53,8 @@ public final class LeasePushConsumer implements PushConsumer {
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.onClose = onClose;
         this.listeners = new ListenerThreads(options, threads);
+        this.prefetch = new Prefetch(options.threads());
+        this.isolation = new Isolation(options.threads(), options.maxProcessing());
     }
 
     @Override
@@ -76,6 +82,10 @@ public final class LeasePushConsumer implements PushConsumer {
     }
 
     private void takeIn() {
+        prefetch.partitions(topics.names().stream()
+                .map(topic -> routes.cached(ConsumedTopic.of(topic).topic()))
+                .mapToInt(route -> route == null ? 0 : route.partitions().size())
+                .sum());
         for (String topic : topics.names()) {
             TopicRoute route = routes.cached(ConsumedTopic.of(topic).topic());
             for (int i = 0; route != null && i < route.partitions().size(); i++) {
@@ -93,7 +103,18 @@ public final class LeasePushConsumer implements PushConsumer {
             known.stop();
         }
         PartitionIntake intake = new PartitionIntake(
-                partition, topicUid, this::takeIn, options, calls, membership, listening, listeners, threads, counters);
+                partition,
+                topicUid,
+                this::takeIn,
+                options,
+                calls,
+                membership,
+                listening,
+                listeners,
+                prefetch,
+                isolation,
+                threads,
+                counters);
         intakes.put(partition, intake);
         intake.receiveMore();
     }
@@ -140,21 +161,22 @@ public final class LeasePushConsumer implements PushConsumer {
         synchronized (this) {
             closed = true;
         }
+        prefetch.clear();
         intakes.values().forEach(PartitionIntake::stop);
         listeners.shutdown();
         // Whoever interrupts the closing thread wants an end soon, and not that what was done is done again.
         boolean interrupted = Thread.interrupted();
         try {
-            if (!listeners.awaitTermination(CLOSE_WAIT)) {
+            if (!listeners.awaitTermination(options.closeTimeout())) {
                 LOG.warn(
                         "group {}: listeners still run after {}; their messages come again",
                         options.group(),
-                        CLOSE_WAIT);
+                        options.closeTimeout());
             }
             CompletableFuture.allOf(intakes.values().stream()
                             .map(PartitionIntake::flush)
                             .toArray(CompletableFuture<?>[]::new))
-                    .get(CLOSE_WAIT.toSeconds(), TimeUnit.SECONDS);
+                    .get(SETTLE_WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
             intakes.values().forEach(intake -> {

@@ -16,22 +16,30 @@ import io.raftmq.client.routing.Routes;
 import io.raftmq.client.routing.TopicRoute;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@link SimpleConsumer}. Each receive is a {@link Sweep} that begins one partition further than the last. */
 public final class LeaseSimpleConsumer implements SimpleConsumer {
     private static final int MAX_MESSAGES = 1_000;
     private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
+    private static final Duration HAND_BACK_WAIT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseSimpleConsumer.class);
 
     private final Routes routes;
     private final ClientThreads threads;
@@ -41,6 +49,12 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     private final ConsumedTopics topics;
     private final Interceptors interceptors;
     private final Runnable onClose;
+    private final LeaseTerms terms;
+    /** The receives that have not ended. */
+    private final Set<Sweep> sweeps = ConcurrentHashMap.newKeySet();
+    /** Abandoned receives whose messages are still to be handed back. */
+    private final Set<CompletableFuture<?>> handingBack = ConcurrentHashMap.newKeySet();
+
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicLong nextLookNanos = new AtomicLong(System.nanoTime());
     private @Nullable CompletableFuture<Void> joined;
@@ -56,28 +70,55 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.interceptors = new Interceptors(options.interceptors());
         this.onClose = onClose;
+        this.terms = options.retryDelayAfterTimeout() ? LeaseTerms.TERMS_DEFAULT : LeaseTerms.TERMS_NO_RETRY_DELAY;
     }
 
     @Override
     public List<MessageView> receive(int max, Duration invisible, Duration wait) {
-        return interceptors.before(Blocking.await(swept(max, invisible, wait)));
+        Sweep sweep = sweep(max, invisible, wait);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new RaftMqException(FailureCode.INTERRUPTED, true, false, "interrupted before receiving");
+        }
+        List<MessageView> messages;
+        try {
+            messages = Blocking.await(begin(sweep));
+        } catch (RaftMqException e) {
+            abandon(sweep);
+            throw e;
+        }
+        return interceptors.before(messages);
     }
 
     @Override
     public CompletableFuture<List<MessageView>> receiveAsync(int max, Duration invisible, Duration wait) {
-        return published(swept(max, invisible, wait), interceptors::before);
+        Sweep sweep = sweep(max, invisible, wait);
+        CompletableFuture<List<MessageView>> result = published(begin(sweep), interceptors::before);
+        var unused = result.whenComplete((messages, failure) -> {
+            if (failure != null) { // also when the caller has cancelled it, or given it a timeout
+                abandon(sweep);
+            }
+        });
+        return result;
     }
 
-    private CompletableFuture<List<MessageView>> swept(int max, Duration invisible, Duration wait) {
+    private CompletableFuture<List<MessageView>> begin(Sweep sweep) {
+        sweeps.add(sweep);
+        return sweep.begin(registered().thenCompose(nothing -> found()))
+                .whenComplete((messages, failure) -> sweeps.remove(sweep));
+    }
+
+    private void abandon(Sweep sweep) {
+        CompletableFuture<?> handedBack = sweep.abandon();
+        handingBack.add(handedBack);
+        var unused = handedBack.whenComplete((done, failure) -> handingBack.remove(handedBack));
+    }
+
+    private Sweep sweep(int max, Duration invisible, Duration wait) {
         if (max < 1 || max > MAX_MESSAGES) {
             throw new IllegalArgumentException("max is 1 to " + MAX_MESSAGES + ", not " + max);
         }
         checkInvisible(invisible);
-        return registered()
-                .thenCompose(nothing -> found())
-                .thenCompose(nothing -> new Sweep(
-                                this::partitions, turn.getAndIncrement(), max, invisible, wait, calls, watches)
-                        .begin());
+        return new Sweep(this::partitions, turn.getAndIncrement(), max, invisible, wait, terms, calls, watches);
     }
 
     private static void checkInvisible(Duration invisible) {
@@ -129,8 +170,17 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
                 all.add(new TopicPartition(topic, i));
             }
         }
-        if (!missing.isEmpty() && isTimeToLook()) { // deleted, and perhaps made anew
-            missing.forEach(topic -> routes.lookUp(topic, false));
+        if ((!missing.isEmpty() || topics.mayGrow()) && isTimeToLook()) {
+            missing.forEach(topic -> routes.lookUp(topic, false)); // deleted, and perhaps made anew
+            if (topics.mayGrow()) { // a group whose dead letters are consumed may have subscribed to more
+                Completion.then(
+                        topics.find(),
+                        found -> {},
+                        failure -> LOG.warn(
+                                "group {}: its topics could not be looked up: {}",
+                                membership.group(),
+                                failure.summary()));
+            }
         }
         return all;
     }
@@ -282,7 +332,12 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
             }
             closed = true;
         }
+        List<CompletableFuture<?>> ending = new ArrayList<>(handingBack);
+        sweeps.forEach(sweep -> ending.add(sweep.stop()));
         watches.close();
+        CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, HAND_BACK_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         membership.leave().join();
         onClose.run();
     }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What became of one partition's messages, gathered for a few milliseconds and sent as runs: acks, and failures by how
- * they failed. It holds no more than its partition has leased. Thread-safe.
+ * What became of one partition's messages, gathered for a few milliseconds and sent as runs: acks, failures by how
+ * they failed, and what is handed back. It holds no more than its partition has leased. Thread-safe.
  */
 final class OutcomeQueue {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeQueue.class);
@@ -31,6 +31,7 @@ final class OutcomeQueue {
     private final PushCounters counters;
     private List<LeasedOffset> acks = new ArrayList<>();
     private Map<Failure, List<LeasedOffset>> failures = new HashMap<>();
+    private List<LeasedOffset> untouched = new ArrayList<>();
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
     private boolean scheduled;
 
@@ -54,6 +55,12 @@ final class OutcomeQueue {
 
     synchronized void fail(LeasedOffset message, Failure failure) {
         failures.computeIfAbsent(failure, key -> new ArrayList<>()).add(message);
+        schedule();
+    }
+
+    /** The message was not begun: it is visible at once, and no attempt is counted. */
+    synchronized void handBack(LeasedOffset message) {
+        untouched.add(message);
         schedule();
     }
 
@@ -94,6 +101,10 @@ final class OutcomeQueue {
                             return null;
                         }));
             });
+        }
+        if (!untouched.isEmpty()) {
+            requests.add(calls.handBack(partition, untouched));
+            untouched = new ArrayList<>();
         }
         sent = CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
     }

@@ -1,5 +1,6 @@
 package io.raftmq.client.consumer;
 
+import io.netty.util.Timeout;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.FailureCode;
@@ -10,16 +11,20 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +42,13 @@ final class PartitionIntake {
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
     private static final Duration AFTER_JOINING = Duration.ofMillis(20);
+    /** A receive that is not answered by then is probably parked, and keeps other partitions waiting no longer. */
+    private static final Duration RESERVATION = Duration.ofMillis(100);
+    /** How long a closing consumer waits for a receive that could not be cancelled to return what was just handed back. */
+    private static final Duration UNCANCELLED_WAIT = Duration.ofMillis(250);
+    /** How long other listener calls wait for the broker before and after one that runs alone. */
+    private static final Duration ALONE_PATIENCE = Duration.ofSeconds(5);
+
     private static final int MAX_RECEIVE = 1_000;
     private static final int MAX_RECEIVE_BYTES = 1 << 20;
 
@@ -47,7 +59,10 @@ final class PartitionIntake {
     private final LeaseCalls calls;
     private final Membership membership;
     private final BatchMessageListener listener;
+    private final int batchSize;
     private final Executor listeners;
+    private final Prefetch prefetch;
+    private final Isolation isolation;
     private final ClientThreads threads;
     private final PushCounters counters;
     private final BatchGatherer<HeldMessage> batches;
@@ -57,8 +72,14 @@ final class PartitionIntake {
     private final Renewals renewals;
     private final Renewals laneRenewals;
     private final ConcurrentHashMap<Long, HeldMessage> held = new ConcurrentHashMap<>();
-    private final AtomicReference<CompletableFuture<?>> givenBack =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private final long cancelId = LeaseCalls.newCancelId();
+    /** Completes when the answer to the latest receive has been taken in. */
+    private CompletableFuture<?> receive = CompletableFuture.completedFuture(null);
+    /** After {@link #stop}: completes when no receive is expected to bring anything more. */
+    private volatile CompletableFuture<?> drained = CompletableFuture.completedFuture(null);
+    /** The last receive got all that it asked for. */
+    private boolean backlog;
+
     private int pendingMessages;
     private long pendingBytes;
     private boolean receiving;
@@ -78,6 +99,8 @@ final class PartitionIntake {
             Membership membership,
             Listening listening,
             Executor listeners,
+            Prefetch prefetch,
+            Isolation isolation,
             ClientThreads threads,
             PushCounters counters) {
         this.partition = partition;
@@ -87,7 +110,10 @@ final class PartitionIntake {
         this.calls = anyTopics.of(topicUid);
         this.membership = membership;
         this.listener = listening.listener();
+        this.batchSize = listening.size();
         this.listeners = listeners;
+        this.prefetch = prefetch;
+        this.isolation = isolation;
         this.threads = threads;
         this.counters = counters;
         this.outcomes = new OutcomeQueue(partition, calls, threads, options.ackDelay(), counters);
@@ -102,45 +128,78 @@ final class PartitionIntake {
         return topic > topicUid || (topic < topicUid && gone);
     }
 
-    /** Asks for more, if there is room and nothing is asked for already. */
-    synchronized void receiveMore() {
-        int room = options.maxPendingMessages() - pendingMessages;
-        long roomBytes = options.maxPendingBytes() - pendingBytes;
-        if (stopped || receiving || room <= 0 || roomBytes <= 0 || membership.ended() != null) {
-            return;
+    /** Asks for more when it is this partition's turn, if there is room and nothing is asked for already. */
+    void receiveMore() {
+        boolean more;
+        synchronized (this) {
+            if (stopped
+                    || receiving
+                    || pendingMessages >= options.maxPendingMessages()
+                    || pendingBytes >= options.maxPendingBytes()
+                    || membership.ended() != null) {
+                return;
+            }
+            receiving = true;
+            more = backlog;
         }
-        receiving = true;
+        prefetch.request(more, this::receive);
+    }
+
+    private void receive(Prefetch.Grant grant) {
+        CompletableFuture<Void> takenIn = new CompletableFuture<>();
+        LeaseCalls.Receive what;
+        boolean reserves;
+        synchronized (this) {
+            int room = Math.min(options.maxPendingMessages() - pendingMessages, MAX_RECEIVE);
+            what = new LeaseCalls.Receive(
+                    (int) Math.min(room, (long) grant.calls() * batchSize),
+                    MAX_RECEIVE_BYTES,
+                    Math.min(options.maxPendingBytes() - pendingBytes, LeaseCalls.MAX_DECODED_BYTES),
+                    lease(),
+                    longPoll(),
+                    LeaseTerms.TERMS_PREFETCH,
+                    cancelId);
+            reserves = backlog;
+            receive = takenIn;
+        }
+        Timeout expiry = reserves ? threads.after(RESERVATION, grant::release) : null;
         AtomicLong askedNanos = new AtomicLong(System.nanoTime());
-        CompletableFuture<List<MessageView>> asked = calls.receive(
-                partition,
-                Math.min(room, MAX_RECEIVE),
-                (int) Math.min(roomBytes, MAX_RECEIVE_BYTES),
-                lease(),
-                longPoll(),
-                () -> {
-                    askedNanos.set(System.nanoTime());
-                    return !stopped;
+        CompletableFuture<Leased> asked = calls.receive(partition, what, () -> {
+            askedNanos.set(System.nanoTime());
+            return !stopped;
+        });
+        var unused = Completion.after(
+                        asked, leased -> received(leased, what.max(), askedNanos.get()), this::notReceived)
+                .thenRun(() -> {
+                    takenIn.complete(null);
+                    if (expiry != null) {
+                        expiry.cancel();
+                    }
+                    grant.release();
                 });
-        Completion.then(asked, messages -> received(messages, askedNanos.get()), this::notReceived);
     }
 
     /** @param leasedSince when they were asked for last, not when the answer came: on the safe side, by at most the long poll */
-    private void received(List<MessageView> messages, long leasedSince) {
+    private void received(Leased leased, int asked, long leasedSince) {
         synchronized (this) {
-            receiving = false;
-            for (MessageView message : messages) {
+            backlog = leased.messages().size() >= asked;
+            for (MessageView message : leased.messages()) {
                 pendingMessages++;
-                pendingBytes += message.body().length;
+                pendingBytes += StoredBatches.bytes(message);
             }
         }
         try {
-            takeIn(messages, leasedSince);
+            takeIn(leased.messages(), leased.suspects(), leasedSince);
         } finally {
+            synchronized (this) {
+                receiving =
+                        false; // not before: the prefetch must know of these messages when it grants the next receive
+            }
             receiveMore();
         }
     }
 
-    private void takeIn(List<MessageView> messages, long leasedSince) {
+    private void takeIn(List<MessageView> messages, Set<Long> suspects, long leasedSince) {
         counters.received.add(messages.size());
         counters.pending.add(messages.size());
         List<HeldMessage> arrived = new ArrayList<>(messages.size());
@@ -148,19 +207,32 @@ final class PartitionIntake {
             Lease lease = message.lease();
             String lane = lane(message);
             Duration life = lane == null ? lease() : laneLease();
-            HeldMessage mine = new HeldMessage(message, lease == null ? 0 : lease.id(), leasedSince + life.toNanos());
+            boolean suspect = !suspects.isEmpty()
+                    && suspects.contains(LeasedOffset.of(message, 0).offset());
+            HeldMessage mine =
+                    new HeldMessage(message, lease == null ? 0 : lease.id(), leasedSince + life.toNanos(), suspect);
             held.put(mine.place(), mine);
             if (lane == null || lanes.enter(lane, mine)) {
                 arrived.add(mine);
             }
         }
-        // Not before all have queued up: one that fails at once takes those behind it along.
-        handOver(arrived);
+        if (stopped) {
+            handBackAll();
+        } else {
+            handOver(arrived); // not before all have queued up: one that fails at once takes those behind it along
+        }
     }
 
     private void handOver(List<HeldMessage> messages) {
-        messages.forEach(HeldMessage::handedOver);
-        batches.add(messages);
+        List<HeldMessage> together = new ArrayList<>(messages.size());
+        for (HeldMessage message : messages) {
+            if (message.isSuspect()) {
+                hand(List.of(message));
+            } else {
+                together.add(message);
+            }
+        }
+        batches.add(together);
     }
 
     /** What the message must keep its order in, or null. */
@@ -169,11 +241,15 @@ final class PartitionIntake {
     }
 
     private void hand(List<HeldMessage> batch) {
+        batch.forEach(HeldMessage::handedOver);
+        prefetch.add();
         try {
             listeners.execute(() -> consume(batch));
         } catch (RejectedExecutionException e) {
-            batch.forEach(this::giveBack); // closing
+            prefetch.remove();
+            batch.forEach(this::handBack); // closing
         } catch (OutOfMemoryError e) {
+            prefetch.remove();
             LOG.warn(
                     "group {}: {}: no thread for the listener, trying again: {}",
                     options.group(),
@@ -207,26 +283,76 @@ final class PartitionIntake {
     }
 
     private void consume(List<HeldMessage> batch) {
-        batch.forEach(this::begun);
-        if (stopped) {
-            batch.forEach(this::giveBackBegun);
-            return;
+        HeldMessage first = batch.get(0);
+        boolean alone = first.isSuspect() && !first.isSettled();
+        int permits = isolation.enter(alone);
+        long callNanos = -1;
+        try {
+            batch.forEach(this::dequeued);
+            List<HeldMessage> mine = begin(batch);
+            if (!mine.isEmpty() && (!alone || announceAlone(first))) {
+                long startNanos = System.nanoTime();
+                listen(mine);
+                callNanos = System.nanoTime() - startNanos;
+            }
+        } finally {
+            if (alone) {
+                var unused = awaitBroker(flushOutcomes()); // or it is blamed if the next message kills the process
+            }
+            isolation.leave(permits);
+            if (callNanos < 0) {
+                prefetch.remove();
+            } else {
+                prefetch.finished(callNanos);
+            }
         }
+    }
+
+    /** Those of the batch that the listener is to get. */
+    private List<HeldMessage> begin(List<HeldMessage> batch) {
         List<HeldMessage> mine = new ArrayList<>(batch.size());
         for (HeldMessage message : batch) {
-            if (!message.begin()) {
-                continue;
-            }
-            if (message.isLost(System.nanoTime())) {
-                held.remove(message.place(), message); // somebody else has it, or soon will
-                endTurn(message, false);
-            } else {
-                mine.add(message);
+            if (stopped) {
+                handBack(message);
+            } else if (message.begin()) {
+                if (message.isLost(System.nanoTime())) {
+                    drop(message);
+                } else {
+                    mine.add(message);
+                }
             }
         }
-        if (!mine.isEmpty()) {
-            listen(mine);
+        return mine;
+    }
+
+    /** Somebody else has it, or soon will. */
+    private void drop(HeldMessage message) {
+        held.remove(message.place(), message);
+        endTurn(message, false);
+    }
+
+    /** Tells the broker that a suspect is begun; false if its lease turns out to be lost. */
+    private boolean announceAlone(HeldMessage suspect) {
+        LOG.warn(
+                "group {}: {}: {} is processed alone, since consumers that held it have stopped responding repeatedly",
+                options.group(),
+                partition,
+                suspect.message().id());
+        Duration life = lane(suspect.message()) == null ? lease() : laneLease();
+        ChangeInvisibleResponse answer =
+                awaitBroker(calls.beginAlone(partition, new LeasedOffset(suspect.place(), suspect.leaseId()), life));
+        boolean lost = answer != null && answer.getResultsList().contains(ErrorCode.LEASE_EXPIRED.id());
+        if (lost) {
+            drop(suspect);
         }
+        return !lost;
+    }
+
+    /** Null if the request fails or takes too long. */
+    private static <T> @Nullable T awaitBroker(CompletableFuture<T> request) {
+        return request.exceptionally(failure -> null)
+                .completeOnTimeout(null, ALONE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private void listen(List<HeldMessage> mine) {
@@ -255,13 +381,21 @@ final class PartitionIntake {
         return batch.size() == 1 ? first : first + " and " + (batch.size() - 1) + " more";
     }
 
-    private void begun(HeldMessage mine) {
-        counters.pending.decrement();
+    /** No queue has the message any more, so its memory is free for another. */
+    private void dequeued(HeldMessage mine) {
+        endPending(mine);
+        int bytes = StoredBatches.bytes(mine.message());
         synchronized (this) {
             pendingMessages--;
-            pendingBytes -= mine.message().body().length;
+            pendingBytes -= bytes;
         }
         receiveMore();
+    }
+
+    private void endPending(HeldMessage mine) {
+        if (mine.endPending()) {
+            counters.pending.decrement();
+        }
     }
 
     /** @param failure null: it succeeded */
@@ -281,7 +415,11 @@ final class PartitionIntake {
             } else if (lane(mine.message()) == null) {
                 outcomes.ack(lease);
             } else {
-                var unused = laneAcks.ack(mine, lease).thenAccept(acked -> endTurn(mine, acked));
+                prefetch.add(); // keeps a thread's place for the next message of its lane
+                var unused = laneAcks.ack(mine, lease).thenAccept(acked -> {
+                    endTurn(mine, acked);
+                    prefetch.remove();
+                });
             }
         });
     }
@@ -292,13 +430,13 @@ final class PartitionIntake {
      */
     private void endTurn(HeldMessage mine, boolean acked) {
         String lane = lane(mine.message());
-        if (lane == null) {
+        if (lane == null || stopped) {
             return;
         }
         if (!acked) {
             for (HeldMessage behind : lanes.abandon(lane, other -> other.leaseId() == mine.leaseId())) {
                 held.remove(behind.place(), behind);
-                begun(behind);
+                dequeued(behind);
             }
         }
         HeldMessage next = lanes.next(lane);
@@ -336,27 +474,40 @@ final class PartitionIntake {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private void giveBack(HeldMessage mine) {
-        begun(mine);
-        giveBackBegun(mine);
-    }
-
-    /** Untouched: visible at once, and no attempt counted. */
-    private void giveBackBegun(HeldMessage mine) {
-        var unused = mine.settle(lease -> {
+    /** Unless it was begun: visible at once, and no attempt counted. */
+    private void handBack(HeldMessage mine) {
+        boolean untouched = mine.settleIfNotBegun(lease -> {
             held.remove(mine.place(), mine);
-            // If it fails the lease runs out, and the message comes again all the same.
-            var change = calls.change(partition, LeasedOffset.runs(List.of(lease)), Duration.ZERO);
-            givenBack.updateAndGet(before -> CompletableFuture.allOf(before, change.handle((done, failure) -> null)));
+            outcomes.handBack(lease);
             endTurn(mine, false);
         });
+        if (untouched) {
+            endPending(mine);
+        }
+    }
+
+    private void handBackAll() {
+        held.values().forEach(this::handBack);
+        var unused = outcomes.flush();
+    }
+
+    /** What no thread came to in time is for other members. It keeps its room here until a thread has dequeued it. */
+    private void handBackSurplus() {
+        long longest = options.maxProcessing().toNanos();
+        long usual = Math.min(longest, Prefetch.LONGEST_WAIT.toNanos());
+        for (HeldMessage mine : held.values()) {
+            if (mine.hasWaited(mine.isSuspect() ? longest : usual)) { // a suspect waits for all other calls to end
+                prefetch.stalled();
+                handBack(mine);
+            }
+        }
     }
 
     /** Renews the leases that need it, but not for ever; called every so often. */
     void renew() {
+        handBackSurplus();
         long bound = options.maxProcessing().toNanos();
-        // What no thread came to keeps its room, or a consumer that hangs would take in, and keep, ever more.
-        held.values().forEach(mine -> mine.endIfOverdue(bound, this::endHung, this::giveBackBegun));
+        held.values().forEach(mine -> mine.endIfHung(bound, this::endHung));
         Map<Boolean, List<HeldMessage>> byOrder =
                 held.values().stream().collect(Collectors.partitioningBy(mine -> lane(mine.message()) != null));
         renewals.renew(byOrder.getOrDefault(false, List.of()));
@@ -377,16 +528,32 @@ final class PartitionIntake {
         }
     }
 
-    /** Takes nothing more; what comes or has not begun is given back. */
+    /** Takes nothing more, and hands back at once what has not begun, as well as what still arrives. */
     void stop() {
-        stopped = true;
-        batches.flush();
+        CompletableFuture<?> last;
+        synchronized (this) {
+            stopped = true;
+            last = receive;
+        }
+        // Before anything is handed back, or this consumer's own parked receive would lease it again.
+        CompletableFuture<Boolean> cancelled =
+                last.isDone() ? CompletableFuture.completedFuture(true) : calls.cancel(partition, cancelId);
+        boolean heldAny = !held.isEmpty();
+        handBackAll();
+        CompletableFuture<?> handedBack = outcomes.flush();
+        drained = cancelled.thenCombine(handedBack, (done, nothing) -> done).thenCompose(done -> {
+            Duration patience = done ? LONG_POLL : heldAny ? UNCANCELLED_WAIT : Duration.ZERO;
+            return last.copy().completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS);
+        });
     }
 
     /** Sends what became of messages; completes when that, and all before, is answered. */
     CompletableFuture<?> flush() {
+        return CompletableFuture.allOf(flushOutcomes(), drained).thenCompose(nothing -> flushOutcomes());
+    }
+
+    private CompletableFuture<?> flushOutcomes() {
         return CompletableFuture.allOf(renewals.answered(), laneRenewals.answered())
-                .thenCompose(nothing -> CompletableFuture.allOf(outcomes.flush(), laneAcks.drained()))
-                .thenCompose(nothing -> givenBack.get());
+                .thenCompose(nothing -> CompletableFuture.allOf(outcomes.flush(), laneAcks.drained()));
     }
 }

@@ -55,6 +55,9 @@ final class PartitionReader {
     private long topicUid;
     private long bytesAhead;
     private long position = -1;
+    /** The position when the consumer's current poll began. */
+    private long mark = -1;
+
     private long fetchOffset = -1;
     /** Rises with each seek, so that an answer to what was asked before is recognised. */
     private int generation;
@@ -113,6 +116,7 @@ final class PartitionReader {
     private void readFrom(long offset) {
         generation++;
         position = offset;
+        mark = offset;
         fetchOffset = offset;
         fetched.clear();
         decoded.clear();
@@ -208,12 +212,29 @@ final class PartitionReader {
         fetchMore();
     }
 
+    /** Remembers the position, for {@link #returnToMark}. */
+    synchronized void mark() {
+        mark = position;
+    }
+
+    /** What was polled since the mark did not reach the application: it is read again. */
+    synchronized void returnToMark() {
+        if (position != mark) {
+            readFrom(mark);
+        }
+    }
+
+    /** As the other, within the consumer's read-ahead limits alone. */
+    void poll(List<MessageView> out, int max) {
+        poll(out, max, Long.MAX_VALUE);
+    }
+
     /**
-     * Moves up to {@code max} messages to {@code out}.
+     * Moves messages to {@code out} until that has {@code max}, or those moved have {@code maxBytes} or more, uncompressed.
      *
      * @throws RequestException what keeps it from reading on; the next call tries again
      */
-    synchronized void poll(List<MessageView> out, int max) {
+    synchronized void poll(List<MessageView> out, int max, long maxBytes) {
         // Here and not when it is heard: who commits between two polls means the topic that the first one read.
         if (failure != null && failure.code() == FailureCode.FENCED && onlyTopic == ANY_TOPIC) {
             LOG.warn("{}: the topic was deleted and made anew, which is read from its beginning", partition);
@@ -222,13 +243,15 @@ final class PartitionReader {
         if (failure != null && isPlaceLost(failure)) {
             throw failure;
         }
-        while (out.size() < max) {
+        long bytesLeft = Math.min(maxBytes, readAhead.pollBytes());
+        while (out.size() < max && bytesLeft > 0) {
             if (decoded.isEmpty() && !decodeNext()) {
                 break;
             }
             MessageView next = decoded.poll();
             if (next != null && next.offset() >= position) {
                 position = next.offset() + 1;
+                bytesLeft -= StoredBatches.bytes(next);
                 DeadLetterInfo letter = letters.remove(next.offset());
                 out.add(letter == null ? next : StoredBatches.dead(next, letter));
             }
@@ -255,14 +278,14 @@ final class PartitionReader {
     }
 
     private boolean decodeNext() {
-        AnswerBatches.Part next = fetched.poll();
+        AnswerBatches.Part next = fetched.peek(); // it stays if there is no memory to decode it
         if (next == null) {
             return false;
         }
-        bytesAhead -= next.ref().getLength();
         try {
             StoredBatches.Source source = new StoredBatches.Source(partition.topic(), topicUid, partition.partition());
             decoded.addAll(StoredBatches.read(source, next));
+            bytesAhead -= fetched.remove().ref().getLength();
             damagedOnce = false;
             return true;
         } catch (MalformedException e) {
@@ -275,7 +298,9 @@ final class PartitionReader {
     private void damaged(BatchRef ref, MalformedException e) {
         boolean again = damagedOnce;
         LOG.warn("{}: the batch at offset {} came damaged: {}", partition, ref.getBaseOffset(), e.getMessage());
+        long marked = mark;
         readFrom(position);
+        mark = marked;
         damagedOnce = true;
         if (again) {
             failure = RequestException.local(

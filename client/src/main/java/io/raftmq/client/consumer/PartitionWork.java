@@ -84,6 +84,11 @@ final class PartitionWork {
         return room;
     }
 
+    /** How many uncompressed bytes it may take. */
+    synchronized long roomBytes() {
+        return options.maxPendingBytes() - windowBytes;
+    }
+
     /** Takes messages, in the order of their offsets. */
     void take(List<MessageView> messages) {
         List<ReadMessage> arrived = new ArrayList<>(messages.size());

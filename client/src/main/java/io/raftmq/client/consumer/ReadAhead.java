@@ -37,13 +37,21 @@ final class ReadAhead {
 
     /** Whether a partition of which so many bytes wait to be polled asks for no more. One that has nothing always asks. */
     boolean isFull(long bytesAhead) {
+        return bytesAhead >= Math.max(1, share());
+    }
+
+    private long share() {
         int sharing = partitions.get();
-        long share = sharing <= FULL_SHARES ? prefetchBytes : prefetchBytes / sharing * FULL_SHARES;
-        return bytesAhead >= Math.max(1, share);
+        return sharing <= FULL_SHARES ? prefetchBytes : prefetchBytes / sharing * FULL_SHARES;
+    }
+
+    /** The uncompressed bytes after which a poll takes no more of one partition: as much as it could hold without compression. */
+    long pollBytes() {
+        return Math.max(LEAST_SHARE, Math.min(share(), Integer.MAX_VALUE) + requestBytes());
     }
 
     /** What the next request of a partition that came and has not left asks for. */
     int requestBytes() {
-        return Math.min(fetchBytes, Math.max(LEAST_SHARE, SHARED_BYTES / partitions.get()));
+        return Math.min(fetchBytes, Math.max(LEAST_SHARE, SHARED_BYTES / Math.max(1, partitions.get())));
     }
 }

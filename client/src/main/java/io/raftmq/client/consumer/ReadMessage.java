@@ -36,7 +36,7 @@ final class ReadMessage {
     }
 
     int bytes() {
-        return message.body().length;
+        return StoredBatches.bytes(message);
     }
 
     int attempt() {

@@ -13,9 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Renews the leases of a partition's held messages once half of their time is over. Thread-safe. */
 final class Renewals {
+    private static final Logger LOG = LoggerFactory.getLogger(Renewals.class);
+
     private final TopicPartition partition;
     private final LeaseCalls calls;
     private final Supplier<Duration> length;
@@ -69,10 +73,15 @@ final class Renewals {
                     if (answer.getResultsCount() == runs.size()) {
                         apply(runs, answer, byOffset, deadline);
                     } else {
-                        later(byOffset);
+                        failed(byOffset, "the answer does not fit the request");
                     }
                 },
-                failure -> later(byOffset)));
+                failure -> failed(byOffset, failure.summary())));
+    }
+
+    private void failed(Map<Long, HeldMessage> messages, String why) {
+        LOG.warn("{}: renewing the leases of {} messages failed, trying again: {}", partition, messages.size(), why);
+        later(messages);
     }
 
     /** Tried again at the next turn. */
@@ -82,6 +91,8 @@ final class Renewals {
 
     private void apply(
             List<AckRun> runs, ChangeInvisibleResponse answer, Map<Long, HeldMessage> byOffset, long deadline) {
+        int refused = 0;
+        int refusal = 0;
         for (int i = 0; i < runs.size(); i++) {
             AckRun run = runs.get(i);
             int result = answer.getResults(i);
@@ -95,9 +106,18 @@ final class Renewals {
                     counters.renewals.increment();
                     message.renewed(leaseId, deadline);
                 } else {
+                    refused++;
+                    refusal = result;
                     message.notRenewed(result == ErrorCode.LEASE_EXPIRED.id());
                 }
             }
+        }
+        if (refused > 0) {
+            LOG.warn(
+                    "{}: the leases of {} messages were not renewed, they may be delivered again: {}",
+                    partition,
+                    refused,
+                    ErrorCode.of(refusal));
         }
     }
 }

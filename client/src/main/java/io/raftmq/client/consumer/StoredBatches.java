@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 
 /** Turns an answer's batches into messages; each batch's CRC is checked. Pure. */
 public final class StoredBatches {
@@ -40,6 +41,17 @@ public final class StoredBatches {
             messages.add(view(source, ref.getBaseOffset() + slot, storeTime, records.get(first + slot)));
         }
         return messages;
+    }
+
+    /** What a decoded message counts against memory limits. */
+    static int bytes(MessageView message) {
+        int bytes = message.body().length;
+        if (!message.properties().isEmpty()) {
+            for (Map.Entry<String, String> property : message.properties().entrySet()) {
+                bytes += property.getKey().length() + property.getValue().length();
+            }
+        }
+        return bytes;
     }
 
     private static MessageView view(Source source, long offset, Instant storeTime, MessageRecord record) {

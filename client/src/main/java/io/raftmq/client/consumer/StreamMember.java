@@ -134,13 +134,18 @@ final class StreamMember {
      * @throws io.raftmq.client.RaftMqException what keeps it from being read, unless {@code out} holds messages
      */
     void read(StreamPartition partition, List<MessageView> out, int max) {
+        read(partition, out, max, Long.MAX_VALUE);
+    }
+
+    /** The same, until the messages have {@code maxBytes} or more. */
+    void read(StreamPartition partition, List<MessageView> out, int max, long maxBytes) {
         PartitionReader reader = partition.reader();
         if (reader == null) {
             return;
         }
         try {
             int before = out.size();
-            reader.poll(out, max);
+            reader.poll(out, max, maxBytes);
             if (out.size() > before) {
                 partition.used(reader);
             }

@@ -27,9 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreamPushConsumer implements PushConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(StreamPushConsumer.class);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(10);
-    /** For running listeners, and as long again to commit what they did and to leave. */
-    private static final Duration END_WAIT = CLOSE_WAIT.multipliedBy(2);
+    /** To commit what the listeners did and to leave, after they have ended. */
+    private static final Duration SETTLE_WAIT = Duration.ofSeconds(10);
     /** Less than the cluster waits for an owner that is to leave, so that there is time to commit what ended. */
     private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(4);
 
@@ -133,10 +132,11 @@ public final class StreamPushConsumer implements PushConsumer {
         List<MessageView> messages = new ArrayList<>();
         try {
             if (room > 0) {
-                member.read(partition, messages, room);
+                member.read(partition, messages, room, work.roomBytes());
             }
             if (!messages.isEmpty()) {
                 work.take(messages);
+                signal.raise(); // a limit may have left more in the reader
             }
         } catch (RaftMqException e) {
             throw e;
@@ -208,7 +208,7 @@ public final class StreamPushConsumer implements PushConsumer {
             List<PartitionWork> leaving =
                     partitions.stream().map(works::get).filter(Objects::nonNull).toList();
             leaving.forEach(PartitionWork::stop);
-            long deadline = System.nanoTime() + (closed ? CLOSE_WAIT : HAND_OVER_WAIT).toNanos();
+            long deadline = System.nanoTime() + (closed ? options.closeTimeout() : HAND_OVER_WAIT).toNanos();
             try {
                 for (PartitionWork work : leaving) {
                     work.awaitIdle(deadline);
@@ -256,7 +256,7 @@ public final class StreamPushConsumer implements PushConsumer {
 
     private void awaitDriver() {
         try {
-            driver.join(END_WAIT.toMillis());
+            driver.join(options.closeTimeout().plus(SETTLE_WAIT).toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

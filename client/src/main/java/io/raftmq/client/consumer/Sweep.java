@@ -4,9 +4,11 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -16,17 +18,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * One receive over several partitions: they are asked in turn until one has messages. One that has no more is left to the
  * {@link Watches}, and when all are, it waits for those. Only once its time is over does it ask the watched ones too, so that it never ends
- * empty without having asked each. A single partition is long-polled. One step follows the other, on whatever thread.
+ * empty without having asked each. A single partition is long-polled. One step follows the other, on whatever thread;
+ * any thread may abandon it.
  */
 final class Sweep {
     private static final int MAX_BYTES = 4 << 20;
+    /** It waits no longer at a time, and then looks whether there are new partitions. */
+    private static final Duration LONGEST_STEP = Duration.ofSeconds(2);
 
     private final Supplier<List<TopicPartition>> known;
     private final int max;
     private final Duration invisible;
+    private final LeaseTerms terms;
+    private final long cancelId = LeaseCalls.newCancelId();
     private final LeaseCalls calls;
     private final Watches watches;
-    private final long deadlineNanos;
+    private final Duration wait;
     private final Set<TopicPartition> asked = new HashSet<>();
     /** Of those, the ones that could not be asked the last time. */
     private final Set<TopicPartition> failed = new HashSet<>();
@@ -34,6 +41,11 @@ final class Sweep {
     private final CompletableFuture<List<MessageView>> result = new CompletableFuture<>();
     private List<TopicPartition> partitions = List.of();
     private int turn;
+    private long deadlineNanos;
+    /** The partition that is being asked, if any. */
+    private @Nullable TopicPartition asking;
+    /** Completes when the latest answer was passed on or handed back. */
+    private CompletableFuture<?> answer = CompletableFuture.completedFuture(null);
 
     /** @param known the partitions as they are now; topics grow and go while a receive waits */
     Sweep(
@@ -42,6 +54,7 @@ final class Sweep {
             int max,
             Duration invisible,
             Duration wait,
+            LeaseTerms terms,
             LeaseCalls calls,
             Watches watches) {
         this.known = known;
@@ -50,12 +63,64 @@ final class Sweep {
         this.invisible = invisible;
         this.calls = calls;
         this.watches = watches;
-        this.deadlineNanos = System.nanoTime() + wait.toNanos();
+        this.wait = wait;
+        this.terms = terms;
     }
 
-    CompletableFuture<List<MessageView>> begin() {
-        stepAnew();
+    /** Begins when {@code ready} completes, and fails if that does. */
+    CompletableFuture<List<MessageView>> begin(CompletableFuture<?> ready) {
+        Completion.then(
+                ready,
+                nothing -> {
+                    deadlineNanos = Deadlines.after(wait);
+                    stepAnew();
+                },
+                result::completeExceptionally);
         return result.whenComplete((messages, failure) -> watches.wakeOne()); // it may leave some that it was woken for
+    }
+
+    /**
+     * Ends it with no messages, unless it has ended; what is leased to it from now on is handed back.
+     *
+     * @return completes when that is done, as far as the broker can cancel a receive
+     */
+    CompletableFuture<?> stop() {
+        result.complete(List.of());
+        TopicPartition partition;
+        CompletableFuture<?> last;
+        synchronized (this) {
+            partition = asking;
+            last = answer;
+        }
+        return partition == null || last.isDone()
+                ? CompletableFuture.completedFuture(null)
+                : calls.cancel(partition, cancelId)
+                        .thenCompose(cancelled ->
+                                cancelled ? last.thenApply(done -> true) : CompletableFuture.completedFuture(false));
+    }
+
+    /** Nobody takes its result: it stops, and also hands back what it has ended with. To be called once. */
+    CompletableFuture<?> abandon() {
+        CompletableFuture<?> stopped = stop();
+        return CompletableFuture.allOf(
+                stopped, result.exceptionally(failure -> List.of()).thenCompose(this::handBack));
+    }
+
+    private CompletableFuture<Void> handBack(List<MessageView> messages) {
+        if (messages.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<LeasedOffset> leases = messages.stream()
+                .map(message -> LeasedOffset.of(
+                        message, Objects.requireNonNull(message.lease()).id()))
+                .toList();
+        MessageView first = messages.get(0);
+        return CompletableFuture.allOf(calls.of(first.id().topicUid()).handBack(first.topicPartition(), leases));
+    }
+
+    private Duration nextWait() {
+        Duration left = left();
+        return left.compareTo(LONGEST_STEP) < 0 ? left : LONGEST_STEP;
     }
 
     private Duration left() {
@@ -68,12 +133,16 @@ final class Sweep {
     }
 
     private void step() {
+        if (result.isDone()) {
+            watches.wakeOne(); // it was stopped, and another receive may be waiting for what woke this one
+            return;
+        }
         boolean over = left().isZero();
         TopicPartition next = next(partition -> over ? !asked.contains(partition) : !watches.isWatched(partition));
-        if (!watches.isOpen() || partitions.isEmpty() || (next == null && over)) {
+        if (!watches.isOpen() || (next == null && over)) {
             result.complete(List.of());
         } else if (next == null) {
-            Completion.then(watches.await(partitions, left()), woken -> stepAnew(), result::completeExceptionally);
+            Completion.then(watches.await(partitions, nextWait()), woken -> stepAnew(), result::completeExceptionally);
         } else {
             ask(next);
         }
@@ -91,16 +160,27 @@ final class Sweep {
 
     private void ask(TopicPartition partition) {
         asked.add(partition);
-        Duration hold = partitions.size() == 1 ? left() : Duration.ZERO;
+        Duration hold = partitions.size() == 1 ? nextWait() : Duration.ZERO;
+        LeaseCalls.Receive what =
+                new LeaseCalls.Receive(max, MAX_BYTES, LeaseCalls.MAX_DECODED_BYTES, invisible, hold, terms, cancelId);
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        synchronized (this) {
+            asking = partition;
+            answer = settled;
+        }
         Completion.then(
-                calls.receive(partition, max, MAX_BYTES, invisible, hold, watches::isOpen),
-                messages -> answered(partition, messages),
-                failure -> refused(partition, failure));
+                calls.receive(partition, what, () -> watches.isOpen() && !result.isDone()),
+                leased -> answered(partition, leased.messages(), settled),
+                failure -> {
+                    settled.complete(null);
+                    refused(partition, failure);
+                });
     }
 
-    private void answered(TopicPartition partition, List<MessageView> messages) {
+    private void answered(TopicPartition partition, List<MessageView> messages, CompletableFuture<Void> settled) {
         failed.remove(partition);
         if (messages.isEmpty()) {
+            settled.complete(null);
             watchIfThereIsTime(partition);
             step();
             return;
@@ -109,7 +189,7 @@ final class Sweep {
         if (messages.size() < max && partitions.size() > 1) {
             watchIfThereIsTime(partition); // most likely that was all
         }
-        result.complete(messages);
+        var unused = handBack(result.complete(messages) ? List.of() : messages).thenRun(() -> settled.complete(null));
     }
 
     private void refused(TopicPartition partition, RequestException failure) {
@@ -124,7 +204,7 @@ final class Sweep {
 
     /** Who never waits has no use for watches. */
     private void watchIfThereIsTime(TopicPartition partition) {
-        if (!left().isZero()) {
+        if (!left().isZero() && !result.isDone()) {
             watches.begin(partition);
         }
     }

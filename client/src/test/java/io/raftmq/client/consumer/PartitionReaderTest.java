@@ -84,6 +84,20 @@ class PartitionReaderTest {
     }
 
     @Test
+    void whatAFailedPollHadTakenIsReadAgain() {
+        send("a");
+        send("b");
+        send("c");
+        reader.seek(0);
+        next();
+        reader.mark();
+        next();
+        reader.returnToMark();
+        assertThat(reader.position()).isEqualTo(1);
+        assertThat(next().bodyAsString()).isEqualTo("b");
+    }
+
+    @Test
     void whatCameDamagedIsReadAgainFromTheSameTopic() {
         send("whole");
         send("damaged");

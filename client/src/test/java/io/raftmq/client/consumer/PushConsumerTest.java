@@ -185,18 +185,18 @@ class PushConsumerTest {
     void itHoldsNoMoreThanItsBound() {
         send(1_000);
         CountDownLatch finish = new CountDownLatch(1);
+        AtomicInteger calls = new AtomicInteger();
         PushConsumer consumer =
                 client.pushConsumer(options().threads(1).maxPendingMessages(50).build(), message -> {
-                    try {
-                        assertThat(finish.await(50, TimeUnit.SECONDS)).isTrue();
-                    } catch (InterruptedException e) {
-                        throw new IllegalStateException(e);
+                    if (calls.incrementAndGet() > 200) { // by then its pace would allow more than the bound
+                        await(finish);
                     }
                     return ConsumeResult.SUCCESS;
                 });
         consumer.start();
-        Await.until("both partitions are full", () -> consumer.stats().pending() >= 99);
-        assertThat(consumer.stats().pending()).isLessThanOrEqualTo(101);
+        Await.until("the listener stands still", () -> calls.get() > 200);
+        assertThat(consumer.stats().received()).isLessThanOrEqualTo(201 + 100);
+        Await.until("what waits is handed back", () -> consumer.stats().pending() == 0);
         finish.countDown();
         Await.until("all acked", () -> consumer.stats().acked() == 1_000);
     }
@@ -268,7 +268,7 @@ class PushConsumerTest {
             return ConsumeResult.SUCCESS;
         });
         consumer.start();
-        Await.until("all here", () -> consumer.stats().received() == 100);
+        Await.until("some are here", () -> consumer.stats().received() > 0);
         assertThat(begun.await(50, TimeUnit.SECONDS)).isTrue();
         Thread closer = new Thread(consumer::close);
         closer.start();
@@ -395,6 +395,7 @@ class PushConsumerTest {
     void whatWaitsForAHungThreadGoesToOthersAndIsNoAttempt() {
         send(10);
         CountDownLatch finish = new CountDownLatch(1);
+        CountDownLatch begun = new CountDownLatch(1);
         PushConsumer hung = client.pushConsumer(
                 options()
                         .threads(1)
@@ -402,11 +403,12 @@ class PushConsumerTest {
                         .maxProcessing(Duration.ofSeconds(2))
                         .build(),
                 message -> {
+                    begun.countDown();
                     await(finish);
                     return ConsumeResult.SUCCESS;
                 });
         hung.start();
-        Await.until("all taken in", () -> hung.stats().received() >= 10);
+        await(begun);
         Map<String, Integer> attempts = new ConcurrentHashMap<>();
         PushConsumer other = client.pushConsumer(options().build(), message -> {
             attempts.put(message.bodyAsString(), message.attempt());
