@@ -242,7 +242,7 @@ class LeasingTest {
                     .isEqualTo(LongStream.range(0, 24).boxed().toList());
         }
         for (PushMode mode : List.of(PushMode.SHARED, PushMode.QUEUE_BOUND)) {
-            PushConsumerOptions options = PushConsumerOptions.builder("zstd-" + mode.ordinal())
+            PushConsumerOptions options = PushConsumerOptions.builder("zstd-" + mode)
                     .subscribe("zstd")
                     .mode(mode)
                     .startFrom(StartFrom.earliest())

@@ -111,7 +111,7 @@ final class Prefetch {
             finished++;
             meanNanos += (nanos - meanNanos) / Math.min(finished, SMOOTHING);
             double byPace = (double) threads * HORIZON.toNanos() / Math.max(1, meanNanos);
-            ahead = (int) Math.min(byPace, Math.min(MAX_AHEAD, RAMP * finished));
+            ahead = (int) Math.min(byPace, (double) Math.min(MAX_AHEAD, RAMP * finished));
             if (!hasTurn()) {
                 return;
             }
