@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     completions of one partition in order. The client's blocking methods may be called there; but who waits there for another
  *     of its futures may wait for ever
  * @param credentials who the client is, for clusters that ask; default: null, nobody
+ * @param waitForTopics whether push, simple and stream consumers may start before their topics exist even though the cluster
+ *     does not create topics automatically; default false, and they fail with {@link FailureCode#UNKNOWN_TOPIC}
  */
 public record ClientOptions(
         List<String> bootstrap,
@@ -39,7 +41,38 @@ public record ClientOptions(
         Duration metadataMaxAge,
         int maxInFlightRequests,
         int callbackThreads,
-        @Nullable Credentials credentials) {
+        @Nullable Credentials credentials,
+        boolean waitForTopics) {
+
+    /** Options that do not wait for topics. */
+    public ClientOptions(
+            List<String> bootstrap,
+            Optional<TlsOptions> tls,
+            String clientId,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            Duration adminTimeout,
+            Duration heartbeatInterval,
+            Duration silenceTimeout,
+            Duration metadataMaxAge,
+            int maxInFlightRequests,
+            int callbackThreads,
+            @Nullable Credentials credentials) {
+        this(
+                bootstrap,
+                tls,
+                clientId,
+                connectTimeout,
+                requestTimeout,
+                adminTimeout,
+                heartbeatInterval,
+                silenceTimeout,
+                metadataMaxAge,
+                maxInFlightRequests,
+                callbackThreads,
+                credentials,
+                false);
+    }
 
     public ClientOptions {
         bootstrap = List.copyOf(bootstrap);
@@ -80,6 +113,7 @@ public record ClientOptions(
         private int maxInFlightRequests = 4_096;
         private int callbackThreads = 1;
         private @Nullable Credentials credentials;
+        private boolean waitForTopics;
 
         private Builder(List<String> bootstrap) {
             this.bootstrap = bootstrap;
@@ -135,6 +169,11 @@ public record ClientOptions(
             return this;
         }
 
+        public Builder waitForTopics(boolean value) {
+            waitForTopics = value;
+            return this;
+        }
+
         /** Who the client is. The password is copied, and never sent: what goes over the wire proves that it is known. */
         public Builder credentials(String user, char[] password) {
             credentials = new Credentials(user, password);
@@ -159,7 +198,8 @@ public record ClientOptions(
                     metadataMaxAge,
                     maxInFlightRequests,
                     callbackThreads,
-                    credentials);
+                    credentials,
+                    waitForTopics);
         }
     }
 }

@@ -112,5 +112,7 @@ public enum FailureCode {
     /** The thread was interrupted while it waited; its interrupt flag is set. */
     INTERRUPTED,
     /** The client, producer or consumer is closed. */
-    CLOSED
+    CLOSED,
+    /** The broker belongs to another cluster than the one this client first connected to. Create a new client to use it. */
+    WRONG_CLUSTER
 }

@@ -259,7 +259,7 @@ public final class Message {
         /**
          * A key of which the cluster stores one message within the topic's dedupe window (default 4 h): a message sent under
          * a key again, by whomever, is not stored, and answered with the first one's id as a duplicate. The key decides the
-         * partition if nothing else does; keys are remembered by partition, so what is sent under one key must always go to
+         * partition if nothing else does, among those that the topic was created with; keys are remembered by partition, so what is sent under one key must always go to
          * the same one. The key of a timed message is taken when that is stored, and free again if it is cancelled. That of a
          * transaction's message is taken when the transaction begins, and free again if it is rolled back: until it is
          * decided, sends under the key are put off (and fail with BUSY in the end), and a transaction whose key is taken does

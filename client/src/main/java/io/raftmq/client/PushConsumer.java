@@ -24,10 +24,14 @@ package io.raftmq.client;
 public interface PushConsumer extends AutoCloseable {
 
     /**
-     * Registers the subscription and begins to consume. May be called once.
+     * Registers the subscription and begins to consume. May be called once. Whatever is sent after it has returned is
+     * delivered; to that end it waits up to 10 s for partitions that have no leader. A topic that does not exist yet is
+     * consumed once it does, if the cluster creates topics automatically or {@link ClientOptions#waitForTopics()} is set.
      *
-     * @throws RaftMqException SUBSCRIPTION_CONFLICT if the group's members have other subscriptions; UNKNOWN_TOPIC; or
-     *     what kept the cluster from answering
+     * <p>The client's threads are daemons: a program ends when its {@code main} returns, even with a consumer running.
+     *
+     * @throws RaftMqException SUBSCRIPTION_CONFLICT if the group's members have other subscriptions; UNKNOWN_TOPIC for a
+     *     topic that is not waited for; or what kept the cluster from answering
      */
     void start();
 

@@ -33,7 +33,7 @@ public interface RaftMqClient extends AutoCloseable {
                 .connect(options);
     }
 
-    /** A producer with the default options. */
+    /** A new producer with the default options. Keep it and share it: each one holds memory and a producer id until it is closed. */
     default Producer producer() {
         return producer(ProducerOptions.defaults());
     }
@@ -107,7 +107,10 @@ public interface RaftMqClient extends AutoCloseable {
     /** The cluster's administration. */
     Admin admin();
 
-    /** Closes everything made by this client, then its connections and threads. Further calls do nothing. */
+    /**
+     * Closes everything made by this client: consumers first, so that running listeners can still send, then requesters,
+     * repliers and transaction producers, then producers, and last its connections and threads. Further calls do nothing.
+     */
     @Override
     void close();
 }

@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Receives messages under leases and leaves the rest to its caller: ack in time, or the message comes again. Shares its
- * group's messages with every other member, push consumers too. The subscription is registered by the first call.
+ * group's messages with every other member, push consumers too. The subscription is registered by the first call;
+ * whatever is sent after that has returned is delivered. Missing topics are treated as by {@link PushConsumer#start}.
  * Thread-safe.
  */
 public interface SimpleConsumer extends AutoCloseable {

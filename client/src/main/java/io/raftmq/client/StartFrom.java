@@ -26,7 +26,10 @@ public record StartFrom(Kind kind, @Nullable Instant time) {
         return new StartFrom(Kind.EARLIEST, null);
     }
 
-    /** Only what is sent from now on. Of partitions that a topic gets once the group is subscribed to it, everything. */
+    /**
+     * Only what is sent from now on: at least everything sent after {@code start()}, or the first poll or receive, has returned.
+     * Of topics and partitions that are created once the group is subscribed, everything.
+     */
     public static StartFrom latest() {
         return new StartFrom(Kind.LATEST, null);
     }

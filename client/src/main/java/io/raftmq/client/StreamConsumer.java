@@ -11,7 +11,8 @@ import java.util.Set;
  * partition has gone to another are refused, so a group's offsets never go back. A member that dies loses its partitions
  * when its session ends (30 s); one that closes gives them up at once.
  *
- * <p>Delivery is at least once: what was polled and not committed when a partition changes hands is delivered again.
+ * <p>Delivery is at least once: what was polled and not committed when a partition changes hands is delivered again. See
+ * {@link #close} for the one exception.
  *
  * <p>A consumer whose application takes too long between two polls ({@link StreamConsumerOptions#maxPollInterval()}) leaves
  * the group by itself; what it had and had not committed is delivered to others, and its next poll joins again.
@@ -25,7 +26,8 @@ public interface StreamConsumer extends AutoCloseable {
 
     /**
      * The next messages, at most {@link StreamConsumerOptions#maxPollMessages()}; those of one partition in order. The
-     * first call joins the group. With automatic commits, to call it says that what it returned before is done.
+     * first call joins the group, and may take up to 10 s longer than {@code timeout}: whatever is sent after it has returned is
+     * delivered. Missing topics are treated as by {@link PushConsumer#start}. With automatic commits, to call it says that what it returned before is done.
      *
      * @param timeout how long to wait for the first; then the list is empty
      * @throws RaftMqException SUBSCRIPTION_CONFLICT, WRONG_GROUP_MODE or UNKNOWN_TOPIC at the first call;
@@ -67,8 +69,11 @@ public interface StreamConsumer extends AutoCloseable {
     void wakeup();
 
     /**
-     * Commits (if the consumer commits by itself), gives up what it owns and leaves the group. Called while another thread
-     * works on what it polled, it does not commit that: it comes again.
+     * Commits (if the consumer commits by itself), gives up what it owns and leaves the group. The last poll's messages
+     * are committed only if the thread that polled them calls this; otherwise they come again, also if that thread has died.
+     *
+     * <p>The consumer cannot see why the polling thread closes it: try-with-resources around a loop that throws commits the last
+     * poll too. Where processing may throw, turn automatic commits off and call {@link #commit()} after processing.
      */
     @Override
     void close();

@@ -73,8 +73,12 @@ final class ReceiveHandler implements ApiHandler {
 
     /** Who wants only what is new wants all of a partition that is new itself. */
     private StartFrom start(ReceiveRequest asked) {
-        boolean misses = asked.getStart() == StartFrom.START_LATEST
-                && partitions.isAwaited(asked.getGroup(), asked.getTopicUid(), asked.getPartition());
-        return misses ? StartFrom.START_EARLIEST : asked.getStart();
+        if (asked.getStart() != StartFrom.START_LATEST) {
+            return asked.getStart();
+        }
+        if (partitions.isAwaited(asked.getGroup(), asked.getTopicUid(), asked.getPartition())) {
+            return StartFrom.START_EARLIEST;
+        }
+        return asked.getStartTimeMs() > 0 ? StartFrom.START_TIME : StartFrom.START_LATEST;
     }
 }

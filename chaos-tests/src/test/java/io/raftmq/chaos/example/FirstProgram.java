@@ -2,6 +2,7 @@ package io.raftmq.chaos.example;
 
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
@@ -14,8 +15,9 @@ public final class FirstProgram {
 
     public static void main(String[] args) throws InterruptedException {
         try (RaftMqClient client = RaftMqClient.connect(args[0])) {
+            Producer producer = client.producer(); // thread-safe: keep it and share it
             // Returns once the message is synced on a majority of disks. The topic is made by its first message.
-            client.producer().send(Message.builder("greetings").body("hello").build());
+            producer.send(Message.builder("greetings").body("hello").build());
 
             CountDownLatch received = new CountDownLatch(1);
             PushConsumer consumer = client.pushConsumer(

@@ -81,7 +81,8 @@ final class GroupCalls {
         MessageId id = filter.messageId();
         List<String> names = filter.topic() != null ? List.of(filter.topic()) : topicsOf(group);
         return names.stream()
-                .flatMap(topic -> topics.partitions(topic).stream())
+                .flatMap(topic ->
+                        (filter.topic() != null ? topics.partitions(topic) : topics.partitionsIfAny(topic)).stream())
                 .filter(partition -> id == null || partition.partition() == id.partition())
                 .toList();
     }
@@ -102,7 +103,7 @@ final class GroupCalls {
     /** A dead letter queue lies in all partitions of all topics that its group subscribes to. */
     private List<TopicPartition> deadLetterPartitions(String queue) {
         return topicsOf(queue.substring(DEAD_LETTERS.length())).stream()
-                .flatMap(topic -> topics.partitions(topic).stream()
+                .flatMap(topic -> topics.partitionsIfAny(topic).stream()
                         .map(partition -> new TopicPartition(queue + '/' + topic, partition.partition())))
                 .toList();
     }

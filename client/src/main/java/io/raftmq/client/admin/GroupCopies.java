@@ -41,7 +41,7 @@ final class GroupCopies {
                 .orElseThrow(() ->
                         new RaftMqException(FailureCode.UNKNOWN_GROUP, false, false, "there is no group " + source));
         List<TopicPartition> partitions = group.subscriptions().keySet().stream()
-                .flatMap(topic -> topics.partitions(topic).stream())
+                .flatMap(topic -> topics.partitionsIfAny(topic).stream())
                 .toList();
         CopyGroupRequest request = CopyGroupRequest.newBuilder()
                 .setSource(source)

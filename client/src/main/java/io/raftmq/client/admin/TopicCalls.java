@@ -70,6 +70,14 @@ final class TopicCalls {
                 .toList();
     }
 
+    /** As {@link #partitions}, but none if there is no such topic: a group stays subscribed to one that was deleted. */
+    List<TopicPartition> partitionsIfAny(String topic) {
+        return describe(topic).stream()
+                .flatMap(known -> known.partitions().stream())
+                .map(partition -> new TopicPartition(topic, partition.partition()))
+                .toList();
+    }
+
     /** The topic of the partition that a message's id names; empty if it is gone. */
     Optional<String> topicOf(MessageId id) {
         return metadata.metadata(List.of()).getTopicsList().stream()

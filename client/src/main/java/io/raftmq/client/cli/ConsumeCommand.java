@@ -77,7 +77,7 @@ final class ConsumeCommand implements Callable<Integer> {
             ConsumeRun run = new ConsumeRun(consumer, root.bytes(), group != null, count, idleExit, root.timeout());
             // Ctrl-C: what was printed is still committed.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(run, ended), "stop"));
-            run.run(chosen(client));
+            run.run(() -> chosen(client));
         } finally {
             ended.countDown();
         }

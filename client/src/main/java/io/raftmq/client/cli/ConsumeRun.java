@@ -12,12 +12,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Copies partitions to a stream: each one's backlog after the other, then all of them as they grow. */
 final class ConsumeRun {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(1);
     private static final long COMMIT_NANOS = 1_000_000_000;
+
+    private static final long LOOK_FOR_PARTITIONS_NANOS = 2_000_000_000;
 
     private final PullConsumer consumer;
     private final OutputStream out;
@@ -27,6 +31,7 @@ final class ConsumeRun {
     private long left;
     private long lastMessage = System.nanoTime();
     private long lastCommit = System.nanoTime();
+    private long lastLook = System.nanoTime();
     private volatile boolean stopped;
 
     /** Behind the last message printed, of each partition that was read. */
@@ -64,7 +69,8 @@ final class ConsumeRun {
      *
      * @throws RaftMqException TIMED_OUT if messages that are there did not come
      */
-    void run(List<TopicPartition> partitions) throws IOException {
+    void run(Supplier<List<TopicPartition>> chosen) throws IOException {
+        List<TopicPartition> partitions = chosen.get();
         Map<TopicPartition, Long> behind = new HashMap<>();
         for (TopicPartition partition : partitions) {
             consumer.assign(List.of(partition));
@@ -78,8 +84,27 @@ final class ConsumeRun {
         lastMessage = System.nanoTime();
         while (goesOn() && (idleExit == null || !silentFor(idleExit))) {
             step(pollTime());
+            if (goesOn() && System.nanoTime() - lastLook > LOOK_FOR_PARTITIONS_NANOS) {
+                addNewPartitions(chosen);
+                lastLook = System.nanoTime();
+            }
         }
         flushAndCommit();
+    }
+
+    /** Everything in a partition that was added during the run is new. */
+    private void addNewPartitions(Supplier<List<TopicPartition>> chosen) {
+        List<TopicPartition> now;
+        try {
+            now = chosen.get();
+        } catch (RaftMqException notNow) {
+            return; // the known partitions are read on, and the next look tries again
+        }
+        Set<TopicPartition> known = consumer.assignment();
+        if (now.size() > known.size()) {
+            consumer.assign(now);
+            now.stream().filter(partition -> !known.contains(partition)).forEach(consumer::seekToBeginning);
+        }
     }
 
     /** Silence does not end this: the partition may be without a leader for a while. */

@@ -173,12 +173,25 @@ final class GroupCommand {
                         : group.subscriptions().keySet();
         List<GroupDescription.Progress> progress = new ArrayList<>();
         for (String topic : topics) {
-            for (GroupDescription.Progress partition : admin.groupProgress(group.group(), topic)) {
+            for (GroupDescription.Progress partition :
+                    only != null ? admin.groupProgress(group.group(), topic) : progressIfAny(admin, group, topic)) {
                 if (only != null || !group.subscriptions().isEmpty() || partition.offset() >= 0) {
                     progress.add(partition);
                 }
             }
         }
         return progress;
+    }
+
+    /** A group may subscribe to topics that were deleted, or do not exist yet. */
+    private static List<GroupDescription.Progress> progressIfAny(Admin admin, GroupDescription group, String topic) {
+        try {
+            return admin.groupProgress(group.group(), topic);
+        } catch (RaftMqException e) {
+            if (e.code() == FailureCode.UNKNOWN_TOPIC) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 }

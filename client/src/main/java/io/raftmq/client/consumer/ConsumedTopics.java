@@ -1,19 +1,24 @@
 package io.raftmq.client.consumer;
 
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.Routes;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The topics behind a consumer's subscription. A dead letter queue, {@code %DLQ%GROUP}, stands for that group's dead
@@ -22,14 +27,26 @@ import java.util.concurrent.CompletableFuture;
 final class ConsumedTopics {
     private static final Duration ROUTE_WAIT = Duration.ofSeconds(30);
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumedTopics.class);
+
     private final Collection<String> subscribed;
+    private final Routes routes;
+    private final boolean waitForTopics;
     private final ClusterCalls cluster;
     private final RouteSearch search;
     private final Duration patience;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile List<String> names;
 
     ConsumedTopics(
-            Set<String> subscribed, ClusterCalls cluster, Routes routes, ClientThreads threads, Duration patience) {
+            Set<String> subscribed,
+            ClusterCalls cluster,
+            Routes routes,
+            ClientThreads threads,
+            Duration patience,
+            boolean waitForTopics) {
+        this.routes = routes;
+        this.waitForTopics = waitForTopics;
         this.subscribed = List.copyOf(subscribed);
         this.cluster = cluster;
         this.search = new RouteSearch(routes, threads);
@@ -47,33 +64,101 @@ final class ConsumedTopics {
         return subscribed.stream().anyMatch(ConsumedTopics::isQueue);
     }
 
-    /** Finds the topics and their routes. Fails with UNKNOWN_TOPIC, or UNKNOWN_GROUP for dead letters of no group. */
-    CompletableFuture<Void> find() {
-        List<CompletableFuture<List<String>>> found =
-                subscribed.stream().map(this::behind).toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(nothing -> {
-                    List<String> all = new ArrayList<>();
-                    found.forEach(each -> all.addAll(each.join()));
-                    return CompletableFuture.allOf(all.stream()
-                                    .map(name ->
-                                            search.find(ConsumedTopic.of(name).topic(), false, ROUTE_WAIT))
-                                    .toArray(CompletableFuture<?>[]::new))
-                            .thenAccept(routed -> names = List.copyOf(all));
-                });
+    /** The subscribed topics, without dead letter queues. */
+    List<String> plain() {
+        return subscribed.stream().filter(name -> !isQueue(name)).toList();
+    }
+
+    /** Keeps the routes fresh; to be called about once a second. */
+    void watch() {
+        routes.watch(names.stream().map(name -> ConsumedTopic.of(name).topic()).toList());
+    }
+
+    /**
+     * Finds the topics and their routes. Dead letters of topics that do not exist are left out.
+     *
+     * @return the subscribed topics that do not exist; fails with UNKNOWN_GROUP for dead letters of no group
+     */
+    CompletableFuture<List<String>> find() {
+        return all(subscribed.stream().map(this::behind).toList())
+                .thenCompose(found -> all(found.stream().map(this::ifMissing).toList())
+                        .thenApply(missing -> {
+                            names = found.stream()
+                                    .filter(name -> !isQueue(name) || !missing.contains(name))
+                                    .toList();
+                            return missing.stream()
+                                    .filter(name -> !isQueue(name))
+                                    .toList();
+                        }));
+    }
+
+    /**
+     * As {@link #find}, but fails with UNKNOWN_TOPIC for a missing topic, unless topics are waited for, or the group subscribes
+     * to it already and has others that exist.
+     */
+    CompletableFuture<Void> require(String group) {
+        return find().thenCompose(missing -> {
+            if (missing.isEmpty()) {
+                return CompletableFuture.<Void>completedFuture(null);
+            }
+            return mayLack(group, missing).thenAccept(may -> {
+                if (!may) {
+                    throw RequestException.result(
+                            ErrorCode.UNKNOWN_TOPIC.id(),
+                            "there is no topic " + String.join(", ", missing)
+                                    + ": create it first, or set ClientOptions.waitForTopics");
+                }
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("group {}: topics {} do not exist; they are consumed once they do", group, missing);
+                }
+            });
+        });
+    }
+
+    private CompletableFuture<Boolean> mayLack(String group, List<String> missing) {
+        boolean waits = waitForTopics || routes.autoCreatesTopics();
+        if (waits || missing.size() == subscribed.size()) {
+            return CompletableFuture.completedFuture(waits);
+        }
+        return topicsOf(group).handle((known, failure) -> failure == null && known.containsAll(missing));
+    }
+
+    private CompletableFuture<List<String>> ifMissing(String name) {
+        return search.find(ConsumedTopic.of(name).topic(), false, ROUTE_WAIT).handle((route, thrown) -> {
+            if (thrown == null) {
+                return List.of();
+            }
+            RequestException failure = RequestException.of(thrown);
+            if (failure.code() != FailureCode.UNKNOWN_TOPIC) {
+                throw failure;
+            }
+            return List.of(name);
+        });
+    }
+
+    private static CompletableFuture<List<String>> all(List<CompletableFuture<List<String>>> parts) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done ->
+                        parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 
     private CompletableFuture<List<String>> behind(String name) {
         if (!isQueue(name)) {
             return CompletableFuture.completedFuture(List.of(name));
         }
-        DescribeGroupRequest request = DescribeGroupRequest.newBuilder()
-                .setGroup(name.substring(ConsumedTopic.DEAD_LETTERS.length()))
-                .build();
-        return cluster.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser(), patience)
-                .thenApply(group -> group.getSubscriptionsList().stream()
-                        .map(Subscription::getTopic)
+        return topicsOf(name.substring(ConsumedTopic.DEAD_LETTERS.length()))
+                .thenApply(topics -> topics.stream()
+                        .filter(topic -> !isQueue(topic))
                         .map(topic -> ConsumedTopic.deadLetters(name, topic))
+                        .toList());
+    }
+
+    private CompletableFuture<List<String>> topicsOf(String group) {
+        DescribeGroupRequest request =
+                DescribeGroupRequest.newBuilder().setGroup(group).build();
+        return cluster.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser(), patience)
+                .thenApply(answer -> answer.getSubscriptionsList().stream()
+                        .map(Subscription::getTopic)
                         .toList());
     }
 

@@ -102,11 +102,16 @@ public final class ConsumerParts {
     }
 
     ConsumedTopics consumedTopics(Set<String> subscribed) {
-        return new ConsumedTopics(subscribed, cluster, routes, threads, options.adminTimeout());
+        return new ConsumedTopics(
+                subscribed, cluster, routes, threads, options.adminTimeout(), options.waitForTopics());
     }
 
-    LeaseCalls leaseCalls(Membership membership, StartFrom startFrom, Ordering ordering) {
-        return new LeaseCalls(leaders, threads, membership, startFrom, ordering);
+    StartPositions startPositions(StartFrom startFrom) {
+        return new StartPositions(startFrom, routes, threads);
+    }
+
+    LeaseCalls leaseCalls(Membership membership, StartPositions start, Ordering ordering) {
+        return new LeaseCalls(leaders, threads, membership, start, ordering);
     }
 
     Watches watches(LeaseCalls calls) {

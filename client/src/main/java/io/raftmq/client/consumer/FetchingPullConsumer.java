@@ -88,7 +88,8 @@ public final class FetchingPullConsumer implements PullConsumer {
     public void assignTopic(String topic) {
         List<TopicPartition> all = new ArrayList<>();
         for (String name : behind(topic)) {
-            TopicRoute route = search.await(ConsumedTopic.of(name).topic(), false, ROUTE_WAIT);
+            TopicRoute route =
+                    Blocking.await(search.fetch(ConsumedTopic.of(name).topic(), false, ROUTE_WAIT));
             for (int i = 0; i < route.partitions().size(); i++) {
                 all.add(new TopicPartition(name, i));
             }
@@ -104,7 +105,7 @@ public final class FetchingPullConsumer implements PullConsumer {
             return List.of(topic);
         }
         ConsumedTopics topics = parts.consumedTopics(Set.of(topic));
-        Blocking.await(topics.find());
+        var unused = Blocking.await(topics.find());
         return topics.names();
     }
 
@@ -165,10 +166,27 @@ public final class FetchingPullConsumer implements PullConsumer {
         all.forEach(PartitionReader::mark);
         try {
             pollEach(all, out);
+            if (options.offsetReset() == OffsetReset.LATEST) {
+                all.forEach(this::startIfSkipped);
+            }
         } catch (RuntimeException | Error e) {
             out.clear();
             all.forEach(PartitionReader::returnToMark);
             throw e;
+        }
+    }
+
+    /** "Latest" is fixed by the first poll, also in partitions that it did not get to. */
+    private void startIfSkipped(PartitionReader reader) {
+        if (reader.position() < 0) {
+            try {
+                reader.seek(start(reader.partition()));
+            } catch (RaftMqException e) {
+                LOG.warn(
+                        "{}: its start could not be found, trying again at the next poll: {}",
+                        reader.partition(),
+                        e.getMessage());
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /** The {@link StreamConsumer}: polls the partitions that its {@link StreamMember} has, in turn. */
 public final class GroupStreamConsumer implements StreamConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStreamConsumer.class);
+
+    private static final Duration START_TURN = Duration.ofMillis(10);
 
     private final StreamConsumerOptions options;
     private final Interceptors interceptors;
@@ -38,6 +41,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
     /** Up to where it was done with everything when the last poll began. By reader, since a reset brings another. */
     private final Map<PartitionReader, Long> doneBefore = new HashMap<>();
 
+    private @Nullable CompletableFuture<Void> starting;
     private boolean abandoned;
     private volatile boolean closed;
 
@@ -73,12 +77,25 @@ public final class GroupStreamConsumer implements StreamConsumer {
             }
             signal.lower();
             member.join();
+            awaitStart();
             member.follow();
             member.commitIfDue();
             pollOnce(messages);
             if (!messages.isEmpty() || !signal.await(deadline)) {
                 return messages;
             }
+        }
+    }
+
+    /** The first poll does not return before the group has its start positions, which this member may have to commit. */
+    private void awaitStart() {
+        if (starting == null) {
+            starting = member.fixStart(() -> !closed);
+        }
+        CompletableFuture<Void> start = starting;
+        while (!start.isDone() && !closed) {
+            member.follow();
+            Blocking.await(start.copy().completeOnTimeout(null, START_TURN.toMillis(), TimeUnit.MILLISECONDS));
         }
     }
 
@@ -128,13 +145,18 @@ public final class GroupStreamConsumer implements StreamConsumer {
 
     @Override
     public synchronized void commit() {
+        working = null;
         await(member.announced().stream().map(StreamPartition::commitPosition).toList());
     }
 
     @Override
     public synchronized void commit(Map<TopicPartition, Long> positions) {
         List<CompletableFuture<?>> commits = new ArrayList<>();
-        positions.forEach((partition, offset) -> commits.add(owned(partition).commitNamed(offset)));
+        positions.forEach((partition, offset) -> {
+            StreamPartition owned = owned(partition);
+            commits.add(owned.commitNamed(offset));
+            doneBefore.remove(owned.reader()); // closing must not take this commit back
+        });
         await(commits);
     }
 
@@ -208,7 +230,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
 
     private synchronized void finish() {
         watch.close();
-        abandoned = working != null && working != Thread.currentThread() && working.isAlive();
+        abandoned = working != null && working != Thread.currentThread();
         if (member.end()) {
             onClose.run();
         }

@@ -6,8 +6,10 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
+import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckResponse;
 import io.raftmq.client.wire.proto.AckRun;
@@ -70,14 +72,18 @@ final class LeaseCalls {
     private final LeaderCalls leaders;
     private final ClientThreads threads;
     private final Membership membership;
-    private final StartFrom startFrom;
+    private final StartPositions start;
     private final Ordering ordering;
     /** How well the last answer was compressed; the next receive asks for as much less. */
     private volatile double expansion = 1;
 
     LeaseCalls(
-            LeaderCalls leaders, ClientThreads threads, Membership membership, StartFrom startFrom, Ordering ordering) {
-        this(ANY_TOPIC, leaders, threads, membership, startFrom, ordering);
+            LeaderCalls leaders,
+            ClientThreads threads,
+            Membership membership,
+            StartPositions start,
+            Ordering ordering) {
+        this(ANY_TOPIC, leaders, threads, membership, start, ordering);
     }
 
     private LeaseCalls(
@@ -85,19 +91,19 @@ final class LeaseCalls {
             LeaderCalls leaders,
             ClientThreads threads,
             Membership membership,
-            StartFrom startFrom,
+            StartPositions start,
             Ordering ordering) {
         this.topicUid = topicUid;
         this.leaders = leaders;
         this.threads = threads;
         this.membership = membership;
-        this.startFrom = startFrom;
+        this.start = start;
         this.ordering = ordering;
     }
 
     /** The same, for one topic alone. */
     LeaseCalls of(long oneTopic) {
-        return new LeaseCalls(oneTopic, leaders, threads, membership, startFrom, ordering);
+        return new LeaseCalls(oneTopic, leaders, threads, membership, start, ordering);
     }
 
     private LeaderCalls.@Nullable Tie tie(FailureCode whenGone) {
@@ -135,6 +141,27 @@ final class LeaseCalls {
                 .completeOnTimeout(false, 2 * CANCEL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Gives the group a position in every partition that has none, by a watch that does not wait; see {@link StartPositions}. */
+    CompletableFuture<Void> fixStart(List<String> topics, BooleanSupplier wanted) {
+        return start.fix(
+                topics,
+                partition -> ask(
+                                partition,
+                                ReceiveRequest.newBuilder().setWatch(true),
+                                Duration.ZERO,
+                                Duration.ZERO,
+                                wanted)
+                        .handle((reply, thrown) -> thrown == null || !mayYetStart(RequestException.of(thrown))),
+                wanted);
+    }
+
+    /** A group that is at one of its limits is consuming already, and would hold up every start. */
+    private static boolean mayYetStart(RequestException failure) {
+        return failure.retry() != Retry.NEVER
+                && failure.code() != FailureCode.BUSY
+                && failure.code() != FailureCode.QUOTA_EXCEEDED;
+    }
+
     /** Leases nothing; completes when a receive would get something, or the wait is over. */
     CompletableFuture<?> watch(TopicPartition partition, Duration wait, BooleanSupplier wanted) {
         return ask(partition, ReceiveRequest.newBuilder().setWatch(true), wait, RECEIVE_PATIENCE, wanted);
@@ -156,28 +183,28 @@ final class LeaseCalls {
                 .setOrderly(ordering.orderly())
                 .setLaneInvisibleMs(Math.toIntExact(ordering.lease().toMillis()))
                 .setSubscriptionVersion(membership.version());
-        startFrom(request);
         return leaders.call(new LeaderCalls.Ask<>(
                 consumed.topic(),
                 tie(FailureCode.UNKNOWN_TOPIC),
                 from.partition(),
                 ApiKey.RECEIVE,
-                uid -> request.setTopicUid(uid).build(),
+                uid -> withStart(request).setTopicUid(uid).build(),
                 ReceiveResponse.parser(),
                 wait,
                 patience,
                 wanted));
     }
 
-    private void startFrom(ReceiveRequest.Builder request) {
-        Instant time = startFrom.time();
+    private ReceiveRequest.Builder withStart(ReceiveRequest.Builder request) {
+        StartFrom startFrom = start.configured();
+        Instant time = startFrom.kind() == StartFrom.Kind.LATEST ? start.since() : startFrom.time();
         request.setStart(
                 switch (startFrom.kind()) {
                     case EARLIEST -> io.raftmq.client.wire.proto.StartFrom.START_EARLIEST;
                     case LATEST -> io.raftmq.client.wire.proto.StartFrom.START_LATEST;
                     case TIME -> io.raftmq.client.wire.proto.StartFrom.START_TIME;
                 });
-        request.setStartTimeMs(time == null ? 0 : time.toEpochMilli());
+        return request.setStartTimeMs(time == null ? 0 : time.toEpochMilli());
     }
 
     private CompletableFuture<Leased> decode(

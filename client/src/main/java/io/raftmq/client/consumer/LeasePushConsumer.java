@@ -23,7 +23,8 @@ public final class LeasePushConsumer implements PushConsumer {
     /** For the cluster's answers to the last outcomes, after the listeners have ended. */
     private static final Duration SETTLE_WAIT = Duration.ofSeconds(10);
 
-    private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(5);
+    private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(1);
+    private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
     private static final Duration LEAST_RENEWAL_TURN = Duration.ofMillis(200);
 
     private final PushConsumerOptions options;
@@ -49,7 +50,7 @@ public final class LeasePushConsumer implements PushConsumer {
         this.routes = parts.routes();
         this.threads = parts.threads();
         this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
-        this.calls = parts.leaseCalls(membership, options.startFrom(), Ordering.of(options));
+        this.calls = parts.leaseCalls(membership, parts.startPositions(options.startFrom()), Ordering.of(options));
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.onClose = onClose;
         this.listeners = new ListenerThreads(options, threads);
@@ -58,14 +59,23 @@ public final class LeasePushConsumer implements PushConsumer {
     }
 
     @Override
-    public synchronized void start() {
+    public void start() {
+        begin();
+        calls.fixStart(topics.plain(), () -> !closed).join();
+    }
+
+    private synchronized void begin() {
         if (started || closed) {
             throw new IllegalStateException("a push consumer is started once");
         }
-        Blocking.await(topics.find());
+        Blocking.await(topics.require(options.group()));
         Blocking.await(membership.join());
         started = true;
-        lookForPartitions();
+        takeIn();
+        threads.after(LOOK_FOR_PARTITIONS, this::lookForPartitions);
+        if (topics.mayGrow()) {
+            threads.after(LOOK_FOR_TOPICS, this::lookForTopics);
+        }
         renew();
     }
 
@@ -75,13 +85,28 @@ public final class LeasePushConsumer implements PushConsumer {
             return;
         }
         try {
+            topics.watch();
             takeIn();
         } finally {
-            threads.after(LOOK_FOR_PARTITIONS, this::lookAgain);
+            threads.after(LOOK_FOR_PARTITIONS, this::lookForPartitions);
         }
     }
 
+    /** Stops asking partitions that were deleted with their topic. */
+    private synchronized void dropDeleted() {
+        intakes.forEach((partition, intake) -> {
+            TopicRoute route = routes.peek(ConsumedTopic.of(partition.topic()).topic());
+            if (!closed
+                    && (route == null
+                            || partition.partition() >= route.partitions().size())) {
+                intakes.remove(partition);
+                intake.stop();
+            }
+        });
+    }
+
     private void takeIn() {
+        dropDeleted();
         prefetch.partitions(topics.names().stream()
                 .map(topic -> routes.cached(ConsumedTopic.of(topic).topic()))
                 .mapToInt(route -> route == null ? 0 : route.partitions().size())
@@ -120,15 +145,14 @@ public final class LeasePushConsumer implements PushConsumer {
     }
 
     /** A group whose dead letters are consumed may have subscribed to more. */
-    private void lookAgain() {
-        if (topics.mayGrow() && !closed) {
-            Completion.then(topics.find(), found -> lookForPartitions(), failure -> {
-                LOG.warn("group {}: its topics could not be looked up: {}", options.group(), failure.summary());
-                lookForPartitions();
-            });
-        } else {
-            lookForPartitions();
+    private void lookForTopics() {
+        if (closed) {
+            return;
         }
+        Completion.then(topics.find(), missing -> threads.after(LOOK_FOR_TOPICS, this::lookForTopics), failure -> {
+            LOG.warn("group {}: its topics could not be looked up: {}", options.group(), failure.summary());
+            threads.after(LOOK_FOR_TOPICS, this::lookForTopics);
+        });
     }
 
     private void renew() {

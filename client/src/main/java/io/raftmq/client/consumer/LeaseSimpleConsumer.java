@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaseSimpleConsumer implements SimpleConsumer {
     private static final int MAX_MESSAGES = 1_000;
     private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
+    private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(1);
     private static final Duration HAND_BACK_WAIT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(LeaseSimpleConsumer.class);
 
@@ -65,7 +66,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
         this.routes = parts.routes();
         this.threads = parts.threads();
         this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
-        this.calls = parts.leaseCalls(membership, options.startFrom(), Ordering.ONE_BY_ONE);
+        this.calls = parts.leaseCalls(membership, parts.startPositions(options.startFrom()), Ordering.ONE_BY_ONE);
         this.watches = parts.watches(calls);
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.interceptors = new Interceptors(options.interceptors());
@@ -136,9 +137,19 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
             return CompletableFuture.failedFuture(ended);
         }
         if (joined == null || joined.isCompletedExceptionally()) {
-            joined = topics.find().thenCompose(nothing -> membership.join());
+            joined = topics.require(membership.group())
+                    .thenCompose(nothing -> membership.join())
+                    .thenCompose(nothing -> calls.fixStart(topics.plain(), () -> !closed))
+                    .thenRun(() -> threads.after(LOOK_FOR_PARTITIONS, this::watchTopics));
         }
         return joined;
+    }
+
+    private void watchTopics() {
+        if (!closed) {
+            threads.after(LOOK_FOR_PARTITIONS, this::watchTopics);
+            topics.watch();
+        }
     }
 
     private RaftMqException closedException() {
@@ -148,7 +159,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     private CompletableFuture<?> found() {
         boolean some = topics.names().stream()
                 .anyMatch(topic -> routes.cached(ConsumedTopic.of(topic).topic()) != null);
-        return some ? CompletableFuture.completedFuture(null) : topics.find();
+        return some ? CompletableFuture.completedFuture(null) : topics.require(membership.group());
     }
 
     private boolean isTimeToLook() {
@@ -159,28 +170,19 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
 
     private List<TopicPartition> partitions() {
         List<TopicPartition> all = new ArrayList<>();
-        List<String> missing = new ArrayList<>();
+
         for (String topic : topics.names()) {
-            String stored = ConsumedTopic.of(topic).topic();
-            TopicRoute route = routes.cached(stored);
-            if (route == null) {
-                missing.add(stored);
-            }
+            TopicRoute route = routes.cached(ConsumedTopic.of(topic).topic());
             for (int i = 0; route != null && i < route.partitions().size(); i++) {
                 all.add(new TopicPartition(topic, i));
             }
         }
-        if ((!missing.isEmpty() || topics.mayGrow()) && isTimeToLook()) {
-            missing.forEach(topic -> routes.lookUp(topic, false)); // deleted, and perhaps made anew
-            if (topics.mayGrow()) { // a group whose dead letters are consumed may have subscribed to more
-                Completion.then(
-                        topics.find(),
-                        found -> {},
-                        failure -> LOG.warn(
-                                "group {}: its topics could not be looked up: {}",
-                                membership.group(),
-                                failure.summary()));
-            }
+        if (topics.mayGrow() && isTimeToLook()) { // a group whose dead letters are consumed may have subscribed to more
+            Completion.then(
+                    topics.find(),
+                    missing -> {},
+                    failure -> LOG.warn(
+                            "group {}: its topics could not be looked up: {}", membership.group(), failure.summary()));
         }
         return all;
     }

@@ -11,10 +11,14 @@ import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.AcquireResponse;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CommitOffsetResponse;
+import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.OwnedPartition;
 import io.raftmq.client.wire.proto.ReadFence;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Takes places in partitions and commits there, for one member of one group. Thread-safe; never blocks. */
 final class PlaceCalls {
@@ -37,7 +41,7 @@ final class PlaceCalls {
     private final String group;
     private final String member;
     private final StreamMode mode;
-    private final StartFrom startFrom;
+    private final StartPositions start;
     private final LeaderCalls leaders;
     private final OffsetCalls offsets;
 
@@ -45,13 +49,13 @@ final class PlaceCalls {
             String group,
             String member,
             StreamMode mode,
-            StartFrom startFrom,
+            StartPositions start,
             LeaderCalls leaders,
             OffsetCalls offsets) {
         this.group = group;
         this.member = member;
         this.mode = mode;
-        this.startFrom = startFrom;
+        this.start = start;
         this.leaders = leaders;
         this.offsets = offsets;
     }
@@ -67,10 +71,34 @@ final class PlaceCalls {
     CompletableFuture<Place> take(TopicPartition partition, OwnedPartition owned) {
         CompletableFuture<Place> read =
                 mode == StreamMode.BROADCAST ? own(partition, owned) : acquire(partition, owned);
-        boolean misses = owned.getAwaited() && startFrom.equals(StartFrom.latest());
-        StartFrom start = misses ? StartFrom.earliest() : startFrom;
-        return read.thenCompose(
-                place -> place.offset() >= 0 ? CompletableFuture.completedFuture(place) : begin(place, start));
+        return read.thenCompose(place ->
+                place.offset() >= 0 ? CompletableFuture.completedFuture(place) : begin(place, owned.getAwaited()));
+    }
+
+    /** Waits for a committed position in every partition, whichever member owns it; see {@link StartPositions}. */
+    CompletableFuture<Void> fixStart(List<String> topics, BooleanSupplier wanted) {
+        String own = mode == StreamMode.BROADCAST ? member : "";
+        return start.fix(
+                topics,
+                partition ->
+                        offsets.committed(group, own, partition, null).thenApply(answer -> answer.getOffset() >= 0),
+                wanted);
+    }
+
+    private CompletableFuture<ListOffsetsResponse> firstOffset(TopicPartition partition, boolean awaited) {
+        StartFrom from = start.configured();
+        if (from.kind() != StartFrom.Kind.LATEST) {
+            return offsets.listAsync(partition, from);
+        }
+        if (awaited) {
+            return offsets.listAsync(partition, StartFrom.earliest());
+        }
+        return offsets.listAsync(partition, from).thenCompose(end -> {
+            Instant since = start.since(); // only now: the answer may have taken until after the start
+            return since == null
+                    ? CompletableFuture.completedFuture(end)
+                    : offsets.listAsync(partition, StartFrom.time(since));
+        });
     }
 
     private CompletableFuture<Place> own(TopicPartition partition, OwnedPartition owned) {
@@ -101,8 +129,8 @@ final class PlaceCalls {
                         new Place(partition, owned.getTopicUid(), epoch, answer.getResets(), answer.getOffset()));
     }
 
-    private CompletableFuture<Place> begin(Place nowhere, StartFrom start) {
-        return offsets.listAsync(nowhere.partition(), start).thenCompose(answer -> {
+    private CompletableFuture<Place> begin(Place nowhere, boolean awaited) {
+        return firstOffset(nowhere.partition(), awaited).thenCompose(answer -> {
             Place begun = new Place(
                     nowhere.partition(), nowhere.topicUid(), nowhere.epoch(), nowhere.resets(), answer.getOffset());
             return commit(begun, begun.offset()).thenApply(done -> begun);

@@ -8,10 +8,12 @@ import io.raftmq.client.StreamConsumerOptions;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.RequestException;
-import io.raftmq.client.routing.RouteSearch;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.ErrorCode.Retry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StreamMember {
     private static final Logger LOG = LoggerFactory.getLogger(StreamMember.class);
-    private static final Duration ROUTE_WAIT = Duration.ofSeconds(30);
+
     /** How often an application that commits itself is looked after: what it does not move must not be forgotten. */
     private static final Duration LOOK_AFTER = Duration.ofSeconds(5);
 
@@ -33,7 +35,8 @@ final class StreamMember {
     private final Ownership ownership;
     private final StreamPartitions partitions;
     private final OffsetCalls offsets;
-    private final RouteSearch search;
+    private final ConsumedTopics topics;
+    private final PlaceCalls calls;
     private final PollSignal signal;
     private boolean joined;
     private volatile boolean paused;
@@ -57,9 +60,14 @@ final class StreamMember {
         membership = parts.membership(options);
         ownership = parts.ownership(options, membership, signal::raise);
         offsets = parts.offsets();
-        search = new RouteSearch(parts.routes(), parts.threads());
-        PlaceCalls calls = new PlaceCalls(
-                options.group(), membership.member(), options.mode(), options.startFrom(), parts.leaders(), offsets);
+        topics = parts.consumedTopics(options.subscriptions().keySet());
+        calls = new PlaceCalls(
+                options.group(),
+                membership.member(),
+                options.mode(),
+                parts.startPositions(options.startFrom()),
+                parts.leaders(),
+                offsets);
         partitions = new StreamPartitions(
                 options, listener, ownership, calls, parts.leaders(), parts.threads(), done, onCommit, signal::raise);
     }
@@ -73,10 +81,26 @@ final class StreamMember {
         if (joined && !paused) {
             return;
         }
-        options.subscriptions().keySet().forEach(topic -> search.await(topic, false, ROUTE_WAIT));
+        if (!joined) {
+            // Dead letter queues are read under leases or by pull consumers, so here they are unknown topics.
+            for (String topic : options.subscriptions().keySet()) {
+                if (topic.startsWith(ConsumedTopic.DEAD_LETTERS)) {
+                    throw RequestException.result(
+                                    ErrorCode.UNKNOWN_TOPIC.id(),
+                                    topic + " is a dead letter queue: read it with a shared group or a pull consumer")
+                            .toPublic();
+                }
+            }
+            Blocking.await(topics.require(options.group()));
+        }
         Blocking.await(ownership.join());
         joined = true;
         paused = false;
+    }
+
+    /** Completes when what is sent from then on will be read. To be called once, after joining; {@link #follow} must go on meanwhile. */
+    CompletableFuture<Void> fixStart(BooleanSupplier wanted) {
+        return calls.fixStart(topics.plain(), wanted);
     }
 
     /** Leaves the group for the time being: others get what it owns. */

@@ -84,7 +84,12 @@ public final class StreamPushConsumer implements PushConsumer {
     }
 
     @Override
-    public synchronized void start() {
+    public void start() {
+        begin();
+        member.fixStart(() -> !closed).join();
+    }
+
+    private synchronized void begin() {
         if (started || closed) {
             throw new IllegalStateException("a push consumer is started once");
         }

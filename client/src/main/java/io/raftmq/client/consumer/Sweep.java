@@ -182,6 +182,9 @@ final class Sweep {
         if (messages.isEmpty()) {
             settled.complete(null);
             watchIfThereIsTime(partition);
+            if (partitions.size() == 1) { // that was a long poll
+                partitions = known.get();
+            }
             step();
             return;
         }

@@ -13,11 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Every partition of every topic: what each member of a broadcast group reads. Thread-safe. */
 final class WholeOwnership implements Ownership {
-    private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(5);
+    private static final Duration LOOK_FOR_PARTITIONS = Duration.ofSeconds(1);
 
     private final Membership membership;
     private final List<String> topics;
@@ -25,8 +26,9 @@ final class WholeOwnership implements Ownership {
     private final ClientThreads threads;
     private final Runnable onNews;
     private volatile Map<TopicPartition, OwnedPartition> owned = Map.of();
+    private final AtomicBoolean begun = new AtomicBoolean();
     private volatile boolean left;
-    /** Each topic as this member found it: what came later is all for it. Touched by one look at a time. */
+    /** The topics that existed when this member joined: what came later is all for it. Touched by one look at a time. */
     private final Map<String, TopicRoute> firstSeen = new HashMap<>();
 
     /** @param onNews called on the client's threads when something changed */
@@ -41,7 +43,21 @@ final class WholeOwnership implements Ownership {
 
     @Override
     public CompletableFuture<Void> join() {
-        return membership.join().thenRun(this::look);
+        // A cached route may lack partitions that are full of old messages.
+        CompletableFuture<?> fresh = routes.refresh(topics).exceptionally(thrown -> null);
+        return CompletableFuture.allOf(membership.join(), fresh).thenRun(this::begin);
+    }
+
+    private void begin() {
+        if (begun.compareAndSet(false, true)) {
+            for (String topic : topics) {
+                TopicRoute route = routes.peek(topic);
+                if (route != null) {
+                    firstSeen.put(topic, route);
+                }
+            }
+            look();
+        }
     }
 
     /** Topics grow while they are read. */
@@ -50,6 +66,7 @@ final class WholeOwnership implements Ownership {
             return;
         }
         try {
+            routes.watch(topics);
             findPartitions();
         } finally {
             threads.after(LOOK_FOR_PARTITIONS, this::look);
@@ -61,16 +78,17 @@ final class WholeOwnership implements Ownership {
         for (String topic : topics) {
             TopicRoute route = routes.cached(topic);
             if (route == null) { // deleted, and perhaps made anew
-                var unused = routes.lookUp(topic, false);
+
                 continue;
             }
-            TopicRoute first = firstSeen.computeIfAbsent(topic, unseen -> route);
+            TopicRoute first = firstSeen.get(topic);
             for (int i = 0; i < route.partitions().size(); i++) {
                 OwnedPartition partition = OwnedPartition.newBuilder()
                         .setTopicUid(route.uid())
                         .setPartition(i)
                         .setTopic(topic)
-                        .setAwaited(route.uid() != first.uid()
+                        .setAwaited(first == null
+                                || route.uid() != first.uid()
                                 || i >= first.partitions().size())
                         .build();
                 all.put(new TopicPartition(topic, i), partition);

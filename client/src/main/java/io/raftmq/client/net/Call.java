@@ -15,6 +15,9 @@ final class Call<T> {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     final ApiKey api;
+    /** The only node that may get it, or {@link Connections#ANY_NODE}. */
+    int nodeId = Connections.ANY_NODE;
+
     final MessageLite header;
     final CompletableFuture<Reply<T>> future = new CompletableFuture<>();
     private final Parser<T> parser;

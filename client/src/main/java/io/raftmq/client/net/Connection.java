@@ -65,6 +65,7 @@ final class Connection {
     private final @Nullable Login login;
     private final ClientThreads threads;
     private final SilenceListener silences;
+    private final ClusterIdentity cluster;
     private final EventLoop loop;
     /** Requests given to this connection and not yet settled: its bound covers the loop's task queue too. */
     private final AtomicInteger admitted = new AtomicInteger();
@@ -76,6 +77,8 @@ final class Connection {
     private @Nullable Channel channel;
     private int lastCorrelationId;
     private Hearing hearing;
+    /** Who answered the handshake. */
+    private HandshakeResponse peer = HandshakeResponse.getDefaultInstance();
     /** Why the broker did not take this client when it was dialled last. */
     private @Nullable RequestException refusal;
 
@@ -86,7 +89,9 @@ final class Connection {
             ClientTls tls,
             @Nullable Login login,
             ClientThreads threads,
+            ClusterIdentity cluster,
             SilenceListener silences) {
+        this.cluster = cluster;
         this.endpoint = endpoint;
         this.options = options;
         this.tls = tls;
@@ -104,13 +109,15 @@ final class Connection {
     /**
      * Sends a request.
      *
+     * @param nodeId the node that is expected here, or {@link Connections#ANY_NODE}
      * @param payload owned by this call from now on, or null
      * @param timeout from now to the answer
      * @return completes on the event loop: what is chained to it must neither block nor run an application's code
      */
     <T> CompletableFuture<Reply<T>> send(
-            ApiKey api, MessageLite header, @Nullable ByteBuf payload, Parser<T> parser, Duration timeout) {
+            int nodeId, ApiKey api, MessageLite header, @Nullable ByteBuf payload, Parser<T> parser, Duration timeout) {
         Call<T> call = new Call<>(api, header, payload, parser);
+        call.nodeId = nodeId;
         if (admitted.incrementAndGet() > options.maxInFlightRequests()) {
             admitted.decrementAndGet();
             call.fail(RequestException.local(
@@ -141,7 +148,7 @@ final class Connection {
         }
         call.timeout(threads.after(timeout, () -> threads.tryExecute(loop, () -> expire(call, timeout))));
         if (state == State.READY) {
-            write(call);
+            writeIfExpected(call);
             return;
         }
         waiting.add(call);
@@ -169,6 +176,17 @@ final class Connection {
                 RequestException.timedOut(
                         endpoint + " did not answer " + call.api + " within " + timeout.toMillis() + " ms",
                         call.isWritten()));
+    }
+
+    private void writeIfExpected(Call<?> call) {
+        if (call.nodeId != Connections.ANY_NODE && call.nodeId != peer.getNodeId()) {
+            settle(
+                    call,
+                    RequestException.noLeader(endpoint + " is node " + peer.getNodeId() + ", not node " + call.nodeId
+                            + "; if this lasts, check the addresses that the nodes advertise"));
+        } else {
+            write(call);
+        }
     }
 
     private void write(Call<?> call) {
@@ -229,12 +247,26 @@ final class Connection {
                 .setClientId(options.clientId())
                 .setSoftware("raftmq-java/0.1.0")
                 .build();
-        Completion.then(askAtOnce(ApiKey.HANDSHAKE, hello, HandshakeResponse.parser()), answer -> logIn(), failure -> {
-            if (failure.retry() == Retry.NEVER) {
-                refusal = failure;
-            }
-            closeChannel("the handshake failed: " + failure.getMessage());
-        });
+        Completion.then(
+                askAtOnce(ApiKey.HANDSHAKE, hello, HandshakeResponse.parser()),
+                answer -> greeted(answer.header()),
+                failure -> {
+                    if (failure.retry() == Retry.NEVER) {
+                        refusal = failure;
+                    }
+                    closeChannel("the handshake failed: " + failure.getMessage());
+                });
+    }
+
+    private void greeted(HandshakeResponse answer) {
+        peer = answer;
+        RequestException foreign = cluster.check(endpoint, answer.getClusterId());
+        if (foreign == null) {
+            logIn();
+        } else {
+            refusal = foreign;
+            closeChannel(String.valueOf(foreign.getMessage()));
+        }
     }
 
     private void logIn() {
@@ -280,7 +312,7 @@ final class Connection {
         backoff.succeeded();
         Call<?> next;
         while ((next = waiting.poll()) != null) {
-            write(next);
+            writeIfExpected(next);
         }
     }
 

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One {@link Connection} for each broker, made when it is first needed. Thread-safe. */
 public final class Connections implements AutoCloseable {
+    /** In place of a node id: whichever node of the cluster listens there. */
+    public static final int ANY_NODE = -1;
+
+    private final ClusterIdentity cluster = new ClusterIdentity();
     private final ClientOptions options;
     private final ClientTls tls;
     private final ClientThreads threads;
@@ -54,6 +58,18 @@ public final class Connections implements AutoCloseable {
             @Nullable ByteBuf payload,
             Parser<T> parser,
             Duration timeout) {
+        return send(ANY_NODE, to, api, header, payload, parser, timeout);
+    }
+
+    /** The same, but it is not sent if another node than {@code nodeId} listens there. */
+    public <T> CompletableFuture<Reply<T>> send(
+            int nodeId,
+            Endpoint to,
+            ApiKey api,
+            MessageLite header,
+            @Nullable ByteBuf payload,
+            Parser<T> parser,
+            Duration timeout) {
         Connection connection = byEndpoint.get(to);
         if (connection == null) {
             connection = byEndpoint.computeIfAbsent(to, this::connection);
@@ -61,11 +77,12 @@ public final class Connections implements AutoCloseable {
                 connection.close();
             }
         }
-        return connection.send(api, header, payload, parser, timeout);
+        return connection.send(nodeId, api, header, payload, parser, timeout);
     }
 
     private Connection connection(Endpoint to) {
-        return new Connection(to, options, tls, login, threads, (silent, since) -> silences.silent(silent, since));
+        return new Connection(
+                to, options, tls, login, threads, cluster, (silent, since) -> silences.silent(silent, since));
     }
 
     /** Has the listener told, from now on, of each broker that is asked and says nothing. */

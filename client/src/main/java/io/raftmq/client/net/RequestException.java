@@ -102,7 +102,10 @@ public final class RequestException extends RuntimeException {
 
     /** Whether it speaks for one node's settings or its release only: another one may well take this client. */
     public boolean isOfOneNode() {
-        return code == FailureCode.TLS_FAILED || code == FailureCode.TLS_REQUIRED || code == FailureCode.UNKNOWN_API;
+        return code == FailureCode.TLS_FAILED
+                || code == FailureCode.TLS_REQUIRED
+                || code == FailureCode.UNKNOWN_API
+                || code == FailureCode.WRONG_CLUSTER;
     }
 
     /** The same, worth a try at another node. */

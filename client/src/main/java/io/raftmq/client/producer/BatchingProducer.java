@@ -7,6 +7,7 @@ import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.SendResult;
+import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Connections;
 import io.raftmq.client.net.RequestException;
@@ -185,6 +186,10 @@ public final class BatchingProducer implements Producer {
             throw tooLarge(size, "this producer's limit is " + options.maxMessageBytes());
         }
         TopicSenders topic = routed(message.topic());
+        if (topic.lacks(message.partition())) { // it may have grown since its route was fetched
+            var unused =
+                    Blocking.await(routeSearch.fetch(message.topic(), options.autoCreateTopics(), options.maxBlock()));
+        }
         if (!topic.takes(size)) {
             throw tooLarge(size, "topic " + message.topic() + " allows " + topic.maxMessageBytes());
         }
@@ -269,7 +274,7 @@ public final class BatchingProducer implements Producer {
                 routes,
                 options.partitionSelector(),
                 (partition, relocation) -> new PartitionSender(
-                        new PartitionLink(routes, connections, terms, topic, partition),
+                        new PartitionLink(routes, connections, terms, topic, partition, options.autoCreateTopics()),
                         options,
                         requestTimeout,
                         ids,

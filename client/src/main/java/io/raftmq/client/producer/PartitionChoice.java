@@ -44,8 +44,8 @@ final class PartitionChoice {
     /**
      * The message's partition.
      *
-     * @param orderedPartitions message groups are spread over so many; unlike {@code partitions} it stays, and a group with
-     *     it, while the topic grows
+     * @param orderedPartitions message groups and dedupe keys are spread over so many; unlike {@code partitions} it stays
+     *     the same when the topic grows
      * @throws RaftMqException UNKNOWN_PARTITION or INVALID_ARGUMENT if the partition asked for is not there
      */
     int choose(Message message, int partitions, int orderedPartitions) {
@@ -60,8 +60,12 @@ final class PartitionChoice {
         if (group != null) {
             return KeyedPartition.of(group, orderedPartitions);
         }
-        String key = message.partitionKey() != null ? message.partitionKey() : message.dedupeKey();
-        return key != null ? KeyedPartition.of(key, partitions) : inTurn(partitions);
+        String key = message.partitionKey();
+        if (key != null) {
+            return KeyedPartition.of(key, partitions);
+        }
+        String dedupeKey = message.dedupeKey();
+        return dedupeKey != null ? KeyedPartition.of(dedupeKey, orderedPartitions) : inTurn(partitions);
     }
 
     /** Where messages go now that nothing binds. */

@@ -24,12 +24,19 @@ final class PartitionLink {
     private final @Nullable TransactionTerms terms;
     private final String topic;
     private final int partition;
+    private final boolean autoCreate;
     /** Set once the cluster has said that there is no such topic. */
     private volatile @Nullable RequestException gone;
 
     /** @param terms of half messages; null if what is sent is visible at once */
     PartitionLink(
-            Routes routes, Connections connections, @Nullable TransactionTerms terms, String topic, int partition) {
+            Routes routes,
+            Connections connections,
+            @Nullable TransactionTerms terms,
+            String topic,
+            int partition,
+            boolean autoCreate) {
+        this.autoCreate = autoCreate;
         this.routes = routes;
         this.connections = connections;
         this.terms = terms;
@@ -46,7 +53,7 @@ final class PartitionLink {
     }
 
     /** A leader, and the topic's uid that goes with it. */
-    record Target(Endpoint leader, long topicUid) {}
+    record Target(int nodeId, Endpoint leader, long topicUid) {}
 
     /** Where to send now; null if no leader is known, and then the route is being refreshed. */
     @Nullable
@@ -57,11 +64,22 @@ final class PartitionLink {
             seek(route);
             return null;
         }
-        return new Target(leader, route.uid());
+        return new Target(route.leader(partition), leader, route.uid());
+    }
+
+    /** Whether the topic was recreated with too few partitions to have this one. */
+    boolean isBeyondTopic() {
+        TopicRoute route = routes.peek(topic);
+        return route != null && partition >= route.partitions().size();
     }
 
     /** Why there was no {@link #target}. A topic that was deleted may be made anew, so that is no reason to give up before the time. */
     RequestException whyNone() {
+        if (isBeyondTopic()) {
+            return RequestException.local(
+                    FailureCode.UNKNOWN_PARTITION,
+                    "topic " + topic + " was recreated without partition " + partition + "; send the message again");
+        }
         RequestException deleted = gone;
         return deleted != null && routes.cached(topic) == null
                 ? deleted
@@ -71,7 +89,7 @@ final class PartitionLink {
     private void seek(@Nullable TopicRoute route) {
         if (route == null) {
             Completion.then(
-                    routes.lookUp(topic, false), // the route is found in the cache
+                    routes.lookUp(topic, autoCreate), // the route is found in the cache
                     found -> gone = null,
                     failure -> gone = failure.code() == FailureCode.UNKNOWN_TOPIC ? failure : null);
         } else {
@@ -86,7 +104,18 @@ final class PartitionLink {
             request.setTransaction(terms);
         }
         return connections.send(
-                target.leader(), ApiKey.PRODUCE, request.build(), batch, ProduceResponse.parser(), timeout);
+                target.nodeId(),
+                target.leader(),
+                ApiKey.PRODUCE,
+                request.build(),
+                batch,
+                ProduceResponse.parser(),
+                timeout);
+    }
+
+    /** What a leader's failure means for the send. */
+    RequestException weighed(RequestException failure) {
+        return routes.weighed(failure);
     }
 
     /** Learns from a failure: whether another leader is known by now. */

@@ -228,7 +228,7 @@ final class PartitionSender {
                 },
                 failure -> {
                     window.ended(size);
-                    refused(batch, to, failure);
+                    refused(batch, to, link.weighed(failure));
                     tellOthers();
                 });
     }
@@ -368,7 +368,9 @@ final class PartitionSender {
         boolean longLeaderless =
                 failing && nowNanos - failingSinceNanos > LEADERLESS_BEFORE_MOVING.toNanos() && link.target() == null;
         boolean absent = queue.unresolved().stream().noneMatch(Batch::isOutcomeUnknown);
-        boolean wanted = options.retryOtherPartition() && longLeaderless && absent && queue.hasMovable();
+        boolean wanted = ((options.retryOtherPartition() && longLeaderless) || link.isBeyondTopic())
+                && absent
+                && queue.hasMovable();
         PartitionSender other = wanted ? relocation.instead(this) : null;
         if (other == null) {
             return;
@@ -422,6 +424,9 @@ final class PartitionSender {
             return;
         }
         giveUpExpired(now);
+        if (link.isBeyondTopic()) {
+            moveAway(now);
+        }
         phase = Phase.FLOWING;
         int mine = ++round;
         for (Batch batch : List.copyOf(queue.unresolved())) {

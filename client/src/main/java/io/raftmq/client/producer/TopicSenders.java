@@ -60,6 +60,11 @@ final class TopicSenders {
         return route == null || messageBytes <= route.maxMessageBytes();
     }
 
+    /** Whether a partition is named, and the topic is not known to have it. */
+    boolean lacks(int partition) {
+        return partition >= 0 && partition >= spread(routes.peek(topic)).partitions();
+    }
+
     /** The largest message the topic takes, as far as is known. */
     int maxMessageBytes() {
         TopicRoute route = routes.cached(topic);

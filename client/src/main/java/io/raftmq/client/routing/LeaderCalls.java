@@ -94,6 +94,8 @@ public final class LeaderCalls {
         private final long startNanos = System.nanoTime();
         /** Some attempt may have had its effect. */
         private boolean perhapsDone;
+        /** The route was fetched for this request, so the topic has not grown unnoticed. */
+        private boolean routeIsFresh;
 
         Attempts(Ask<T> ask) {
             this.ask = ask;
@@ -106,10 +108,20 @@ public final class LeaderCalls {
             }
             TopicRoute route = routes.cached(ask.topic());
             if (route == null) {
-                Completion.then(routes.lookUp(ask.topic(), false), this::send, failure -> failed(null, failure));
+                lookUp();
             } else {
                 send(route);
             }
+        }
+
+        private void lookUp() {
+            Completion.then(
+                    routes.lookUp(ask.topic(), false),
+                    route -> {
+                        routeIsFresh = true;
+                        send(route);
+                    },
+                    failure -> failed(null, failure));
         }
 
         private void send(TopicRoute route) {
@@ -119,10 +131,14 @@ public final class LeaderCalls {
                         tie.whenGone(), "topic " + ask.topic() + " was deleted, and another one has its name");
                 if (tie.topicUid() < route.uid()) {
                     fail(gone);
-                } else { // told by a node that has not heard of it yet, unless the whole cluster is another one
+                } else { // told by a node that has not heard of it yet
                     routes.refreshElsewhere();
                     tryAgain(gone, backoff.next(gone, false));
                 }
+                return;
+            }
+            if (ask.partition() >= route.partitions().size() && !routeIsFresh) {
+                lookUp();
                 return;
             }
             if (ask.partition() >= route.partitions().size()) {
@@ -140,6 +156,7 @@ public final class LeaderCalls {
             }
             Completion.then(
                     connections.send(
+                            route.leader(ask.partition()),
                             leader,
                             ask.api(),
                             ask.header().apply(route.uid()),
@@ -147,7 +164,7 @@ public final class LeaderCalls {
                             ask.parser(),
                             requestTimeout.plus(ask.hold())),
                     result::complete,
-                    failure -> failed(leader, failure));
+                    failure -> failed(leader, routes.weighed(failure)));
         }
 
         private void fail(RequestException failure) {

@@ -40,9 +40,11 @@ public final class RouteSearch {
      */
     public CompletableFuture<TopicRoute> find(String topic, boolean create, Duration patience) {
         TopicRoute known = routes.cached(topic);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
-        }
+        return known != null ? CompletableFuture.completedFuture(known) : fetch(topic, create, patience);
+    }
+
+    /** The same, never from the cache. */
+    public CompletableFuture<TopicRoute> fetch(String topic, boolean create, Duration patience) {
         CompletableFuture<TopicRoute> result = new CompletableFuture<>();
         Timeout end = threads.after(patience, () -> result.completeExceptionally(slow(topic, patience)));
         if (end == null) {

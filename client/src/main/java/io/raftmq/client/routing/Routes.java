@@ -13,7 +13,10 @@ import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +32,9 @@ public final class Routes {
     /** No election takes so long. */
     private static final long LEADERS_MISSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** How often consumers ask whether their topics have appeared, grown or gone. */
+    private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private final Connections connections;
     private final Nodes nodes;
     private final long maxAgeNanos;
@@ -36,8 +42,12 @@ public final class Routes {
     private final ConcurrentHashMap<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
     private final Depositions depositions = new Depositions();
     private @Nullable CompletableFuture<?> refresh;
-    /** Topics' ids only rise in one cluster; one that was set up anew at the same addresses begins again. */
-    private volatile String clusterId = "";
+    /** When each watched topic was last asked for. */
+    private final Map<String, Long> watchedNanos = new HashMap<>();
+    /** Every known node is down or belongs to another cluster, and at least one does. */
+    private volatile boolean clusterReplaced;
+
+    private volatile boolean autoCreatesTopics;
 
     /** Since when answers have told of partitions without a leader; 0: the last one did not. */
     private volatile long missingSinceNanos;
@@ -52,6 +62,44 @@ public final class Routes {
 
     public Nodes nodes() {
         return nodes;
+    }
+
+    /** Whether the cluster creates a topic at its first message, as last heard. Older brokers do not tell. */
+    public boolean autoCreatesTopics() {
+        return autoCreatesTopics;
+    }
+
+    /** Refreshes these topics in the background, existing or not, unless that was done a moment ago. */
+    public void watch(Collection<String> names) {
+        long now = System.nanoTime();
+        List<String> due = new ArrayList<>();
+        synchronized (watchedNanos) {
+            watchedNanos.values().removeIf(asked -> now - asked > WATCH_NANOS);
+            for (String name : names) {
+                if (watchedNanos.putIfAbsent(name, now) == null) {
+                    due.add(name);
+                }
+            }
+        }
+        var unused = refresh(due);
+    }
+
+    /** Asks one node for these topics, existing or not. */
+    public CompletableFuture<?> refresh(List<String> names) {
+        List<CompletableFuture<?>> asked = new ArrayList<>();
+        for (int from = 0; from < names.size(); from += MOST_TOPICS) {
+            asked.add(ask(names.subList(from, Math.min(names.size(), from + MOST_TOPICS)), false));
+        }
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A leader's failure. A foreign node at its address is final only if no node of this client's cluster is left. */
+    public RequestException weighed(RequestException failure) {
+        if (failure.code() != FailureCode.WRONG_CLUSTER) {
+            return failure;
+        }
+        refresh();
+        return clusterReplaced ? failure : failure.elsewhere();
     }
 
     /** The route at hand, or null if the topic has not been looked up. An old one is refreshed in the background. */
@@ -126,12 +174,7 @@ public final class Routes {
         if (refresh != null && !refresh.isDone()) {
             return;
         }
-        List<String> used = List.copyOf(topics.keySet());
-        List<CompletableFuture<?>> asked = new ArrayList<>();
-        for (int from = 0; from < used.size(); from += MOST_TOPICS) {
-            asked.add(ask(used.subList(from, Math.min(used.size(), from + MOST_TOPICS)), false));
-        }
-        refresh = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+        refresh = refresh(List.copyOf(topics.keySet())).thenRun(() -> refreshedNanos = System.nanoTime());
     }
 
     /** The same, of another node than the last one, which may have heard more. */
@@ -173,8 +216,13 @@ public final class Routes {
                         if (why.code() != FailureCode.CLOSED) {
                             nodes.skip(node);
                         }
+                        if (why.code() == FailureCode.WRONG_CLUSTER && why.retry() == ErrorCode.Retry.NEVER) {
+                            clusterReplaced = true;
+                        }
                         throw why;
                     }
+
+                    clusterReplaced = false;
                     nodes.served(node);
                     if (!learn(reply.header(), names) || hasLongMissedLeaders(reply.header())) {
                         nodes.askAnotherAlive(node);
@@ -200,8 +248,7 @@ public final class Routes {
 
     /** Answers false if a topic was made anew, and who told this has not heard of it. */
     private boolean learn(MetadataResponse answer, List<String> asked) {
-        boolean sameCluster = answer.getClusterId().equals(clusterId);
-        clusterId = answer.getClusterId();
+        autoCreatesTopics = answer.getAutoCreateTopics();
         boolean upToDate = true;
         nodes.learn(answer.getNodesList());
         for (TopicInfo info : answer.getTopicsList()) {
@@ -210,16 +257,14 @@ public final class Routes {
                     TopicRoute now = topics.merge(
                             info.getName(),
                             TopicRoute.of(info),
-                            (known, heard) -> sameCluster && heard.uid() < known.uid()
-                                    ? known
-                                    : replaced(known, heard.mergedOver(known)));
+                            (known, heard) ->
+                                    heard.uid() < known.uid() ? known : replaced(known, heard.mergedOver(known)));
                     upToDate &= now.uid() == info.getUid();
                 }
             } else if (info.getError() == ErrorCode.UNKNOWN_TOPIC.id()) {
                 topics.remove(info.getName());
             }
         }
-        refreshedNanos = System.nanoTime();
         return upToDate;
     }
 

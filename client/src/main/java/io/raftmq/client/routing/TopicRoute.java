@@ -77,6 +77,7 @@ public record TopicRoute(String name, long uid, int firstPartitions, int maxMess
                 merged.set(i, older.partitions.get(i));
             }
         }
+        older.partitions.stream().skip(merged.size()).forEachOrdered(merged::add); // a topic never shrinks
         return new TopicRoute(name, uid, firstPartitions, maxMessageBytes, List.copyOf(merged));
     }
 

@@ -63,6 +63,18 @@ import org.slf4j.LoggerFactory;
 final class NettyClient implements RaftMqClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyClient.class);
 
+    /** The order of closing: what runs in one stage may use everything of the later ones until it has ended. */
+    private enum Stage {
+        PUSH_CONSUMERS,
+        POLLED_CONSUMERS,
+        /** Requesters, repliers and transaction producers. */
+        SERVICES,
+        /** Also the readers of requesters. */
+        PRODUCERS
+    }
+
+    private record Child(Stage stage, Runnable closer) {}
+
     private final ClientOptions options;
     private final ClientThreads threads;
     private final Connections connections;
@@ -73,9 +85,10 @@ final class NettyClient implements RaftMqClient {
     private final Admin admin;
     private final Claims claims;
     /** What was made and is not closed yet, with how to close it. */
-    private final Map<Object, Runnable> children = new ConcurrentHashMap<>();
+    private final Map<Object, Child> children = new ConcurrentHashMap<>();
 
-    private boolean closed;
+    /** The stage that is being closed, or was last; null while the client is open. */
+    private @Nullable Stage closing;
 
     NettyClient(ClientOptions options) {
         this.options = options;
@@ -98,6 +111,7 @@ final class NettyClient implements RaftMqClient {
 
     private Producer producer(ProducerOptions producerOptions, @Nullable TransactionTerms terms) {
         return child(
+                Stage.PRODUCERS,
                 onClose -> new BatchingProducer(
                         producerOptions,
                         terms,
@@ -115,6 +129,7 @@ final class NettyClient implements RaftMqClient {
             TransactionProducerOptions producerOptions, TransactionChecker checker) {
         Producer halves = producer(producerOptions.sending(), CheckedProducer.terms(producerOptions));
         CheckedProducer producer = child(
+                Stage.SERVICES,
                 onClose -> new CheckedProducer(producerOptions, checker, halves, leaders, routes, threads, onClose),
                 TransactionProducer::close);
         try {
@@ -143,6 +158,7 @@ final class NettyClient implements RaftMqClient {
 
     private PushConsumer pushConsumer(PushConsumerOptions consumerOptions, Listening listening) {
         return child(
+                Stage.PUSH_CONSUMERS,
                 onClose -> consumerOptions.mode() == PushMode.SHARED
                         ? new LeasePushConsumer(consumerOptions, listening, parts, onClose)
                         : new StreamPushConsumer(consumerOptions, listening, parts, onClose),
@@ -151,20 +167,31 @@ final class NettyClient implements RaftMqClient {
 
     @Override
     public SimpleConsumer simpleConsumer(SimpleConsumerOptions consumerOptions) {
-        return child(onClose -> new LeaseSimpleConsumer(consumerOptions, parts, onClose), SimpleConsumer::close);
+        return child(
+                Stage.POLLED_CONSUMERS,
+                onClose -> new LeaseSimpleConsumer(consumerOptions, parts, onClose),
+                SimpleConsumer::close);
     }
 
     @Override
     public PullConsumer pullConsumer(PullConsumerOptions consumerOptions) {
+        return pullConsumer(consumerOptions, Stage.POLLED_CONSUMERS);
+    }
+
+    private PullConsumer pullConsumer(PullConsumerOptions consumerOptions, Stage stage) {
         OffsetCalls offsets = new OffsetCalls(leaders, options.adminTimeout());
         return child(
-                onClose -> new FetchingPullConsumer(consumerOptions, parts, offsets, onClose), PullConsumer::close);
+                stage,
+                onClose -> new FetchingPullConsumer(consumerOptions, parts, offsets, onClose),
+                PullConsumer::close);
     }
 
     @Override
     public StreamConsumer streamConsumer(StreamConsumerOptions consumerOptions, AssignmentListener listener) {
         return child(
-                onClose -> new GroupStreamConsumer(consumerOptions, listener, parts, onClose), StreamConsumer::close);
+                Stage.POLLED_CONSUMERS,
+                onClose -> new GroupStreamConsumer(consumerOptions, listener, parts, onClose),
+                StreamConsumer::close);
     }
 
     @Override
@@ -175,8 +202,9 @@ final class NettyClient implements RaftMqClient {
     @Override
     public Requester requester(RequesterOptions requesterOptions) {
         Producer sending = producer(requesterOptions.sending());
-        PullConsumer replies = pullConsumer(PullConsumerOptions.defaults());
+        PullConsumer replies = pullConsumer(PullConsumerOptions.defaults(), Stage.PRODUCERS);
         TopicRequester requester = child(
+                Stage.SERVICES,
                 onClose -> new TopicRequester(
                         requesterOptions, admin, new RouteSearch(routes, threads), sending, replies, threads, onClose),
                 Requester::close);
@@ -192,7 +220,7 @@ final class NettyClient implements RaftMqClient {
     @Override
     public Replier replier(ProducerOptions producerOptions) {
         Producer sending = producer(producerOptions);
-        return child(onClose -> new TopicReplier(sending, onClose), Replier::close);
+        return child(Stage.SERVICES, onClose -> new TopicReplier(sending, onClose), Replier::close);
     }
 
     @Override
@@ -201,36 +229,43 @@ final class NettyClient implements RaftMqClient {
     }
 
     /** Makes what ends with this client, and forgets it once it has ended by itself. */
-    private synchronized <T> T child(Function<Runnable, T> maker, Consumer<T> closer) {
-        if (closed) {
+    private synchronized <T> T child(Stage stage, Function<Runnable, T> maker, Consumer<T> closer) {
+        if (closing != null && stage.compareTo(closing) <= 0) {
             throw new RaftMqException(FailureCode.CLOSED, false, false, "the client is closed");
         }
         Object key = new Object();
         T made = maker.apply(() -> children.remove(key));
-        children.put(key, () -> closer.accept(made));
+        children.put(key, new Child(stage, () -> closer.accept(made)));
         return made;
     }
 
     @Override
     public void close() {
         synchronized (this) {
-            if (closed) {
+            if (closing != null) {
                 return;
             }
-            closed = true;
+            closing = Stage.PUSH_CONSUMERS;
         }
         if (threads.isListener()) {
             // Its consumer ends once it has returned, and needs the connections until then.
-            Thread closing = new Thread(this::end, "raftmq-closing-" + options.clientId());
-            closing.setDaemon(false);
-            closing.start();
+            Thread closer = new Thread(this::end, "raftmq-closing-" + options.clientId());
+            closer.setDaemon(false);
+            closer.start();
         } else {
             end();
         }
     }
 
     private void end() {
-        List.copyOf(children.values()).forEach(this::end);
+        for (Stage stage : Stage.values()) {
+            synchronized (this) {
+                closing = stage;
+            }
+            List.copyOf(children.values()).stream()
+                    .filter(child -> child.stage() == stage)
+                    .forEach(child -> end(child.closer()));
+        }
         connections.close();
         threads.close();
     }

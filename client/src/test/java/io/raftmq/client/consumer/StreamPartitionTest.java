@@ -33,7 +33,13 @@ class StreamPartitionTest {
         return new StreamPartition(
                 P0,
                 OwnedPartition.newBuilder().setTopicUid(topicUid).build(),
-                new PlaceCalls("g", "one", StreamMode.BROADCAST, StartFrom.earliest(), calls.leaders, calls.offsets),
+                new PlaceCalls(
+                        "g",
+                        "one",
+                        StreamMode.BROADCAST,
+                        new StartPositions(StartFrom.earliest(), calls.routes, calls.threads),
+                        calls.leaders,
+                        calls.offsets),
                 calls.threads,
                 place -> new PartitionReader(P0, topicUid, new ReadAhead(1, 1), "", calls.leaders, null, () -> {}),
                 PartitionReader::position,

@@ -178,6 +178,57 @@ class StreamPushTest {
         assertThat(committed(0)).isEqualTo(5);
     }
 
+    @Test
+    void whatAPollingThreadDiedOnIsNotCommittedByClosing() throws Exception {
+        pollOnAThreadThatEndsThenClose(false);
+        assertThat(committed(0) + committed(1)).isNotPositive();
+    }
+
+    @Test
+    void closingFromAnotherThreadDoesNotTakeACommitBack() throws Exception {
+        int polled = pollOnAThreadThatEndsThenClose(true);
+        assertThat(Math.max(0, committed(0)) + Math.max(0, committed(1))).isEqualTo(polled);
+    }
+
+    private int pollOnAThreadThatEndsThenClose(boolean commit) throws InterruptedException {
+        send(10);
+        AtomicInteger polled = new AtomicInteger();
+        try (StreamConsumer consumer = client.streamConsumer(StreamConsumerOptions.builder("g")
+                .subscribe("t")
+                .broadcast("one")
+                .startFrom(StartFrom.earliest())
+                .build())) {
+            Thread worker = new Thread(() -> {
+                polled.set(consumer.poll(Duration.ofSeconds(30)).size());
+                if (commit) {
+                    consumer.commit();
+                }
+            });
+            worker.start();
+            worker.join();
+        }
+        assertThat(polled.get()).isPositive();
+        return polled.get();
+    }
+
+    @Test
+    void aPartitionWithoutALeaderAtTheStartBeginsAtTheTimeOfTheStart() {
+        cluster.lead("t", 1, -1);
+        Queue<String> bodies = new ConcurrentLinkedQueue<>();
+        client.pushConsumer(options().startFrom(StartFrom.latest()).build(), message -> {
+                    bodies.add(message.bodyAsString());
+                    return ConsumeResult.SUCCESS;
+                })
+                .start();
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        cluster.broker(2).script(frame -> frame.api() == ApiKey.LIST_OFFSETS ? new Fault.Hold(sent) : null);
+        cluster.topic("t").partition(1).setClockToNow();
+        cluster.lead("t", 1, 2);
+        send(2);
+        sent.complete(null);
+        Await.until("both messages", () -> bodies.containsAll(List.of("m0", "m1")));
+    }
+
     /** A shutdown hook closes while the application is still at work. */
     @Test
     void whatAnotherThreadWorksOnIsNotCommittedByClosing() throws Exception {

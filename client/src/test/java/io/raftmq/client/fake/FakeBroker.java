@@ -41,11 +41,15 @@ public final class FakeBroker {
     private final Map<ApiKey, AtomicInteger> counts = new ConcurrentHashMap<>();
     private volatile Function<InboundFrame, @Nullable Fault> script = frame -> null;
     private volatile boolean frozen;
+    /** Who it says it is in a handshake. */
+    public volatile int claimedNodeId;
+
     private final AtomicInteger cannotTell = new AtomicInteger();
     private final Map<String, TopicInfo> remembered = new ConcurrentHashMap<>();
 
     FakeBroker(FakeCluster cluster, int nodeId, EventLoopGroup loops) {
         this.nodeId = nodeId;
+        claimedNodeId = nodeId;
         this.cluster = cluster;
         this.requests = new FakeRequests(cluster, this);
         this.server = new ServerBootstrap()

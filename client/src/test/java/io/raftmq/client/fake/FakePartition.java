@@ -118,6 +118,11 @@ public final class FakePartition {
         return found;
     }
 
+    /** Store times go on from the real time. */
+    public synchronized void setClockToNow() {
+        clockMs = System.currentTimeMillis();
+    }
+
     synchronized long offsetAt(long timeMs) {
         return log.stream()
                 .filter(batch -> batch.storeTimeMs() >= timeMs)

@@ -75,8 +75,8 @@ final class FakeRequests {
         return switch (java.util.Objects.requireNonNull(frame.api())) {
             case HANDSHAKE ->
                 answer(HandshakeResponse.newBuilder()
-                        .setClusterId("fake")
-                        .setNodeId(broker.nodeId())
+                        .setClusterId(cluster.id)
+                        .setNodeId(broker.claimedNodeId)
                         .build());
             case PING -> answer(PingResponse.getDefaultInstance());
             case METADATA -> metadata(frame.header(MetadataRequest.parser()));
@@ -116,13 +116,13 @@ final class FakeRequests {
 
     private Answer metadata(MetadataRequest request) {
         if (!broker.canTell()) {
-            MetadataResponse.Builder nothing = MetadataResponse.newBuilder().setClusterId("fake");
+            MetadataResponse.Builder nothing = MetadataResponse.newBuilder().setClusterId(cluster.id);
             request.getTopicsList()
                     .forEach(name -> nothing.addTopicsBuilder().setName(name).setError(ErrorCode.NOT_META_LEADER.id()));
             return answer(nothing.build());
         }
         return answer(MetadataResponse.newBuilder()
-                .setClusterId("fake")
+                .setClusterId(cluster.id)
                 .addAllNodes(cluster.nodes())
                 .addAllTopics(cluster.describe(request.getTopicsList(), request.getAutoCreate()).stream()
                         .map(broker::told)

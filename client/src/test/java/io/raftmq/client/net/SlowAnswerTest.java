@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.Frame;
+import io.raftmq.client.wire.proto.HandshakeResponse;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import java.io.DataInputStream;
@@ -44,9 +45,16 @@ class SlowAnswerTest {
                 try (Socket socket = broker.accept()) {
                     DataInputStream in = new DataInputStream(socket.getInputStream());
                     DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                    answer(out, readRequest(in), 0);
+                    answer(
+                            out,
+                            readRequest(in),
+                            HandshakeResponse.newBuilder()
+                                    .setClusterId("slow")
+                                    .build()
+                                    .toByteArray(),
+                            0);
                     int asked = readRequest(in);
-                    answer(out, asked, PIECES);
+                    answer(out, asked, new byte[0], PIECES);
                     for (int i = 0; i < PIECES; i++) {
                         Thread.sleep(PIECE_EVERY_MS); // the slow line
                         out.write(0);
@@ -63,12 +71,13 @@ class SlowAnswerTest {
         return ByteBuffer.wrap(frame).getInt(4);
     }
 
-    private static void answer(DataOutputStream out, int correlation, int payload) throws IOException {
-        out.writeInt(Frame.PREAMBLE - 4 + payload);
+    private static void answer(DataOutputStream out, int correlation, byte[] header, int payload) throws IOException {
+        out.writeInt(Frame.PREAMBLE - 4 + header.length + payload);
         out.writeByte(Frame.VERSION);
         out.writeByte(Frame.RESPONSE);
         out.writeShort(0);
         out.writeInt(correlation);
-        out.writeInt(0);
+        out.writeInt(header.length);
+        out.write(header);
     }
 }

@@ -65,6 +65,54 @@ class TopicMadeAnewTest {
         }
     }
 
+    @Test
+    void aDeletedTopicIsCreatedAgainAsByANewProducer() {
+        cluster.createTopic("t", 1);
+        Producer producer = client.producer();
+        producer.send(message(0, "first"));
+        cluster.deleteTopic("t");
+        producer.send(message(0, "second"));
+        assertThat(cluster.topic("t").partition(0).bodies()).containsExactly("second");
+    }
+
+    @Test
+    void aPartitionThatTheRecreatedTopicLacksIsRefusedBeforeTheTimeout() {
+        cluster.createTopic("t", 3);
+        Producer producer = client.producer(
+                ProducerOptions.builder().deliveryTimeout(Duration.ofMinutes(5)).build());
+        producer.send(message(2, "first"));
+        cluster.deleteTopic("t");
+        cluster.createTopic("t", 1);
+        assertThatThrownBy(() -> producer.send(message(2, "second")))
+                .isInstanceOfSatisfying(
+                        RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.UNKNOWN_PARTITION));
+    }
+
+    @Test
+    void messagesWithoutAKeyMoveToAPartitionThatTheRecreatedTopicHas() {
+        cluster.createTopic("t", 64);
+        Producer producer = client.producer();
+        producer.send(Message.builder("t").body("first").build());
+        cluster.deleteTopic("t");
+        cluster.createTopic("t", 1);
+        assertThat(producer.send(Message.builder("t").body("second").build()).partition())
+                .isZero();
+    }
+
+    @Test
+    void aGrownTopicTakesItsNewPartitionsAtOnceAndKeepsItsDedupeKeysInPlace() {
+        cluster.createTopic("t", 1);
+        Producer producer = client.producer();
+        producer.send(message(0, "first"));
+        cluster.growTopic("t", 4);
+        assertThat(producer.send(message(3, "second")).partition()).isEqualTo(3);
+        for (int i = 0; i < 20; i++) {
+            assertThat(producer.send(Message.builder("t").dedupeKey("key " + i).build())
+                            .partition())
+                    .isZero();
+        }
+    }
+
     /** It may be made anew, so the producer tries on; but who waited in vain is told why. */
     @Test
     void aTopicThatIsGoneIsNamedAsTheReason() {
@@ -72,6 +120,7 @@ class TopicMadeAnewTest {
         Producer producer = client.producer(
                 ProducerOptions.builder().deliveryTimeout(Duration.ofSeconds(2)).build());
         producer.send(message(0, "stored"));
+        cluster.autoCreate(false);
         cluster.deleteTopic("t");
         assertThatThrownBy(() -> producer.send(message(0, "nobody's")))
                 .isInstanceOfSatisfying(

@@ -40,6 +40,7 @@ public final class RouteAnswers {
             Function<GroupId, @Nullable LeaderHeard> heard) {
         MetadataResponse.Builder answer = MetadataResponse.newBuilder()
                 .setClusterId(image.clusterId())
+                .setAutoCreateTopics(image.settings().autoCreateTopics())
                 .setMetadataIndex(image.index())
                 .setMetaLeader(metaLeader)
                 .setFeatureLevel(image.featureLevel());

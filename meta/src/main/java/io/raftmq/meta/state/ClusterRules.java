@@ -50,7 +50,7 @@ final class ClusterRules {
         Bounds.check(
                 request.getProducerGroup().length() <= Bounds.MAX_ID_CHARS,
                 "producer_group is longer than " + Bounds.MAX_ID_CHARS + " characters");
-        long id = image.nextProducerId();
+        long id = FirstIds.nextProducerId(image);
         return Decision.one(
                 MetaRecord.newBuilder()
                         .setProducerIdsTaken(ProducerIdsTaken.newBuilder().setNext(id + 1)),

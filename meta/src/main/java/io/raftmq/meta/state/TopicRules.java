@@ -57,7 +57,7 @@ final class TopicRules {
         Placer placer = new Placer(image, reports);
         int replicas = replicas(request.getSettings().getReplicationFactor(), image, placer);
         TopicConfig config = TopicLimits.config(request.getSettings(), replicas);
-        Topic topic = new Topic(image.nextTopicUid(), name, partitions, config, creation, partitions);
+        Topic topic = new Topic(FirstIds.nextTopicUid(image), name, partitions, config, creation, partitions);
         TopicCreated created = TopicCreated.newBuilder()
                 .setTopic(TopicValues.of(topic))
                 .addAllPartitions(place(topic, 0, partitions, replicas, placer))

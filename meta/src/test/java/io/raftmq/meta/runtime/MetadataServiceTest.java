@@ -54,10 +54,10 @@ class MetadataServiceTest {
     @Test
     void afterAFailoverTheNextLeaderGoesOn() {
         try (TestNodes cluster = TestNodes.formed(3)) {
-            create(cluster, "a");
+            long first = ((CreateTopicResponse) create(cluster, "a")).getTopic().getUid();
             cluster.raft.elect(peer(2, 0));
             assertThat(((CreateTopicResponse) create(cluster, "b")).getTopic().getUid())
-                    .isEqualTo(2);
+                    .isEqualTo(first + 1);
             MetaException refusal =
                     refused(ErrorCode.NOT_META_LEADER, () -> get(cluster.node(1).submit(ApiKey.LIST_GROUPS, LIST)));
             assertThat(refusal.leader()).contains(peer(2, 0));
@@ -116,7 +116,7 @@ class MetadataServiceTest {
             assertThat(((CreateTopicResponse) create(cluster, "second"))
                             .getTopic()
                             .getUid())
-                    .isEqualTo(2);
+                    .isEqualTo(image.topic("lost").orElseThrow().uid() + 1);
         }
     }
 
@@ -224,7 +224,7 @@ class MetadataServiceTest {
             MetadataService again = cluster.start(3, 0);
             assertThat(again.image().topic("a")).isPresent();
             assertThat(await(again, image -> image.topic("b").isPresent()).nextTopicUid())
-                    .isEqualTo(3);
+                    .isEqualTo(again.image().topic("a").orElseThrow().uid() + 2);
 
             MetadataService joining = cluster.start(4, 0);
             assertThat(await(joining, image -> image.topic("b").isPresent())).isNotNull();
