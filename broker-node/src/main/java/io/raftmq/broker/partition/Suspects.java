@@ -4,8 +4,10 @@ import io.raftmq.broker.group.Run;
 import io.raftmq.broker.partition.Received.LeasedRun;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,14 +32,21 @@ final class Suspects {
     private final TreeMap<Key, History> histories =
             new TreeMap<>(Comparator.comparingInt(Key::group).thenComparingLong(Key::offset));
 
+    /** The same keys, by their last timeout: what abandoned groups left behind makes room first. */
+    private final Set<Key> byAge = new LinkedHashSet<>();
+
     /** A prefetch lease of these messages ran out, and was not counted. */
     void timedOut(int group, Run run) {
         for (long offset = run.first(); offset < run.end(); offset++) {
-            if (histories.size() >= MAX_MESSAGES) {
-                histories.pollFirstEntry();
+            Key key = new Key(group, offset);
+            if (!byAge.remove(key) && byAge.size() >= MAX_MESSAGES) {
+                Key oldest = byAge.iterator().next();
+                byAge.remove(oldest);
+                histories.remove(oldest);
             }
+            byAge.add(key);
             histories.merge(
-                    new Key(group, offset),
+                    key,
                     new History(1, NO_LEASE),
                     (before, first) -> new History(Math.min(TIMEOUTS, before.timeouts + 1), NO_LEASE));
         }
@@ -79,7 +88,11 @@ final class Suspects {
     /** A consumer reported an outcome of these messages, so they did not kill it. */
     void clear(int group, List<Run> runs) {
         if (!histories.isEmpty()) {
-            runs.forEach(run -> within(group, run.first(), run.end()).clear());
+            for (Run run : runs) {
+                NavigableMap<Key, History> reported = within(group, run.first(), run.end());
+                reported.keySet().forEach(byAge::remove);
+                reported.clear();
+            }
         }
     }
 

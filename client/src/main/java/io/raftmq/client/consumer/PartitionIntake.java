@@ -44,6 +44,8 @@ final class PartitionIntake {
     private static final Duration AFTER_JOINING = Duration.ofMillis(20);
     /** A receive that is not answered by then is probably parked, and keeps other partitions waiting no longer. */
     private static final Duration RESERVATION = Duration.ofMillis(100);
+
+    private static final Duration LANE_RESERVATION = Duration.ofSeconds(1);
     /** How long a closing consumer waits for a receive that could not be cancelled to return what was just handed back. */
     private static final Duration UNCANCELLED_WAIT = Duration.ofMillis(250);
     /** How long other listener calls wait for the broker before and after one that runs alone. */
@@ -415,11 +417,13 @@ final class PartitionIntake {
             } else if (lane(mine.message()) == null) {
                 outcomes.ack(lease);
             } else {
-                prefetch.add(); // keeps a thread's place for the next message of its lane
-                var unused = laneAcks.ack(mine, lease).thenAccept(acked -> {
-                    endTurn(mine, acked);
-                    prefetch.remove();
-                });
+                // Keeps a thread's place for the next message of its lane, but not while the partition has no leader.
+                prefetch.add();
+                var unused = laneAcks.ack(mine, lease)
+                        .thenAccept(acked -> endTurn(mine, acked))
+                        .copy()
+                        .completeOnTimeout(null, LANE_RESERVATION.toMillis(), TimeUnit.MILLISECONDS)
+                        .whenComplete((done, failed) -> prefetch.remove());
             }
         });
     }
