@@ -95,7 +95,8 @@ final class GroupSnapshots implements SnapshotStorage {
     /** Whether a follower is being given the state, or has just got it and not yet asked for the first entry behind the mark. */
     boolean isOffered() {
         long now = System.nanoTime();
-        return (offers.get() > 0 && now - lastOfferReadNanos < IDLE_OFFER_NANOS) || now - lastOfferEndedNanos < FIRST_ENTRY_NANOS;
+        return (offers.get() > 0 && now - lastOfferReadNanos < IDLE_OFFER_NANOS)
+                || now - lastOfferEndedNanos < FIRST_ENTRY_NANOS;
     }
 
     /**
