@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -217,7 +218,12 @@ class PushConsumerTest {
     void aLostAckIsSentAgain() {
         send(10);
         cluster.broker(1).next(ApiKey.ACK, 1, new Fault.BreakBefore());
-        PushConsumer consumer = client.pushConsumer(options().build(), message -> ConsumeResult.SUCCESS);
+        // The broken connection would also lose the answer to a receive, so nothing is acked before all have arrived.
+        Phaser allArrived = new Phaser(10);
+        PushConsumer consumer = client.pushConsumer(options().threads(20).build(), message -> {
+            allArrived.arriveAndAwaitAdvance();
+            return ConsumeResult.SUCCESS;
+        });
         consumer.start();
         // One that came behind the lost one has been carried out, and is late when it comes again.
         Await.until(

@@ -29,12 +29,21 @@ final class DivergenceCheck {
     }
 
     /**
-     * Whether the leader's entry before those it sends can be in one log with the last applied entry; terms never decrease along a
-     * log. This needs no local entry, so it also works where the log was trimmed past the point of divergence.
+     * Whether the leader's entries can be in one log with the last applied entry; terms never decrease along a log. This needs no
+     * local entry, so it also works where the log was trimmed past the point of divergence.
      */
     boolean accepts(AppendEntriesRequest request) {
-        long index = request.getPrevLogIndex();
-        long term = request.getPrevLogTerm();
+        long before = request.getPrevLogIndex();
+        int count = request.getEntriesCount();
+        return accepts(request, before, request.getPrevLogTerm())
+                && (count == 0
+                        || accepts(
+                                request,
+                                before + count,
+                                request.getEntries(count - 1).getTerm()));
+    }
+
+    private boolean accepts(AppendEntriesRequest request, long index, long term) {
         // The applied index and term only grow, and each condition reads them in the order in which that cannot make it
         // true.
         boolean contradicts = (index <= state.appliedIndex() && term > state.appliedTerm())

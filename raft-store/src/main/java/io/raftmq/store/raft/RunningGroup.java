@@ -134,6 +134,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
         nodeOptions.waitsForRoom(this::waitsForRoom);
         nodeOptions.gate(this::refusal);
+        nodeOptions.trimmedUpTo(() -> snapshots.mark().index());
         if (!options.id().equals(GroupId.METADATA)) {
             nodeOptions.copies(new CopyRequests(Peers.toJraft(self), history, admission));
         }

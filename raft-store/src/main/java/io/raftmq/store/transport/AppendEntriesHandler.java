@@ -84,9 +84,16 @@ final class AppendEntriesHandler {
         AppendEntriesResponse empty = AppendEntriesResponse.getDefaultInstance();
         Message answer = full && request.getEntriesCount() > 0
                 ? null
-                : ((RaftServerService) node).handleAppendEntriesRequest(request, new RpcRequestClosure(call, empty));
+                : ((RaftServerService) node)
+                        .handleAppendEntriesRequest(untrimmed(node, request), new RpcRequestClosure(call, empty));
         boolean wouldSendMore = answer == null || (answer instanceof AppendEntriesResponse told && told.getSuccess());
         return full && wouldSendMore ? RESPONSES.newResponse(empty, RaftError.EBUSY, "the disk is full") : answer;
+    }
+
+    private static AppendEntriesRequest untrimmed(Node node, AppendEntriesRequest request) {
+        return node.getOptions() instanceof RaftNodeOptions options
+                ? TrimmedPrefix.skip(request, options.trimmedUpTo())
+                : request;
     }
 
     private static boolean waitsForRoom(Node node) {

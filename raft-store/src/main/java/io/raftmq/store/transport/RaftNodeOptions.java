@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
     private volatile BooleanSupplier waitsForRoom = () -> false;
+    private volatile LongSupplier trimmedUpTo = () -> 0;
     private volatile RequestGate gate = request -> null;
     private volatile Predicate<Message> copies = request -> false;
     private volatile long commitToldWithinMillis = COMMIT_TOLD_WITHIN_MILLIS;
@@ -107,6 +109,15 @@ public final class RaftNodeOptions extends NodeOptions {
 
     boolean waitsForRoom() {
         return waitsForRoom.getAsBoolean();
+    }
+
+    /** Tells the last index that the node's log has trimmed. */
+    public void trimmedUpTo(LongSupplier index) {
+        trimmedUpTo = index;
+    }
+
+    long trimmedUpTo() {
+        return trimmedUpTo.getAsLong();
     }
 
     /** Sets what may refuse requests to the node. */

@@ -6,7 +6,11 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.google.protobuf.Message;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
@@ -77,6 +81,32 @@ class LaggingReplicaTest {
 
         cluster.awaitApplied(GROUP, cluster.propose(GROUP, 1, "again "));
         assertThat(hash(b)).isEqualTo(hash(a));
+    }
+
+    @Test
+    void aFollowerThatTrimmedWhatItNeverAcknowledgedCatchesUp() {
+        Node follower = NodeManager.getInstance().get(GROUP.toString(), Peers.toJraft(b.self));
+        RaftNodeOptions options = (RaftNodeOptions) follower.getOptions();
+        RequestGate gate = options.gate();
+        options.gate(request -> {
+            if (!(request instanceof AppendEntriesRequest append) || append.getEntriesCount() == 0) {
+                return gate.refusal(request);
+            }
+            ((RaftServerService) follower).handleAppendEntriesRequest(append, new RpcRequestClosure(null) {
+                @Override
+                public void sendResponse(Message lost) {}
+            });
+            return "the acknowledgement is lost";
+        });
+        long last = cluster.propose(GROUP, 20, "unacknowledged ");
+        Cluster.awaitApplied(b, GROUP, last);
+        b.group(GROUP).trim(last - 5);
+        Await.until("the trim", () -> ((RunningGroup) b.group(GROUP)).firstInLog() >= last - 6);
+        options.gate(gate);
+        c.close();
+
+        Cluster.awaitApplied(b, GROUP, cluster.propose(GROUP, 1, "again "));
+        Await.until("equal states", () -> hash(b) == hash(a));
     }
 
     @Test
