@@ -1,6 +1,6 @@
 package io.raftmq.broker.cluster;
 
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DamagedReplica;
 import io.raftmq.client.wire.proto.Failure;

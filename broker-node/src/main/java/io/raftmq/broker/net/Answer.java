@@ -3,6 +3,7 @@ package io.raftmq.broker.net;
 import com.google.protobuf.MessageLite;
 import io.netty.util.AbstractReferenceCounted;
 import io.netty.util.ReferenceCounted;
+import io.raftmq.broker.api.Payload;
 
 /**
  * An answer on its way out: header, then the payload's parts one behind the other. Counted, so that Netty lets go of the

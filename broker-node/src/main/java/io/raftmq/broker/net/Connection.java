@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.raftmq.broker.access.Session;
+import io.raftmq.broker.api.Caller;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * connection is not read any more, so a client that pipelines too much or does not read is held back by TCP, and nobody
  * else is.
  */
-public final class Connection {
+public final class Connection implements Caller {
     /** Enough for a quick reader of many partitions to be kept busy. */
     private static final long MOST_COPIED = 8 << 20;
 
@@ -37,52 +38,53 @@ public final class Connection {
         this.maxInFlightBytes = maxInFlightBytes;
     }
 
-    /** Where it comes from. */
+    @Override
     public InetAddress address() {
         return address;
     }
 
+    @Override
     public boolean isOpen() {
         return channel.isActive();
     }
 
-    /** Whether what was answered before has left, but for the little that the socket's own buffer may hold back. */
+    @Override
     public boolean takesAnswers() {
         return channel.isWritable();
     }
 
-    /** Whether so much waits in memory to be taken away that no more is to be copied there. */
+    @Override
     public boolean isBehind() {
         ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
         return waiting != null && waiting.totalPendingWriteBytes() > MOST_COPIED;
     }
 
-    /** Who is at the other end. */
+    @Override
     public Session session() {
         return session;
     }
 
-    /** Runs a short task on the connection's event loop, after that time. */
+    @Override
     public void later(int ms, Runnable task) {
         var unused = channel.eventLoop().schedule(task, ms, TimeUnit.MILLISECONDS);
     }
 
-    /** Notes how the client names itself. */
+    @Override
     public void nameClient(String id) {
         clientId = id;
     }
 
-    /** The name the client gave itself; empty if it gave none. */
+    @Override
     public String clientId() {
         return clientId;
     }
 
-    /** Notes that another node of the cluster is at the other end. */
+    @Override
     public void markFromNode() {
         fromNode = true;
     }
 
-    /** Whether another node is at the other end: what it forwards is not forwarded again. */
+    @Override
     public boolean isFromNode() {
         return fromNode;
     }

@@ -7,6 +7,8 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.BadFrameException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.InboundFrame;
@@ -84,7 +86,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
         counters.requests.increment();
         int size =
                 OVERHEAD + HEADER_COPIES * frame.headerBytes() + frame.payload().readableBytes();
-        Call call = new Call(frame, connection, size);
+        Call call = new WireCall(frame, connection, size);
         if (connection.take(size) && !frame.isSkipped()) {
             handler.handle(call);
         } else {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import java.util.concurrent.CompletionException;

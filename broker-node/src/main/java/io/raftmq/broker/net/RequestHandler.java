@@ -1,5 +1,6 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.broker.api.Call;
 import java.net.InetAddress;
 
 /** Takes every request that arrives. */

@@ -5,6 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
+import io.raftmq.broker.api.LentBuffer;
+import io.raftmq.broker.api.SliceRegion;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 

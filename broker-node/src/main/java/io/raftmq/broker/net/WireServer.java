@@ -11,6 +11,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FrameDecoder;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.ImageWaits;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AcquireRequest;

@@ -1,6 +1,6 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 
 /** Answers the requests of one api. */
 @FunctionalInterface

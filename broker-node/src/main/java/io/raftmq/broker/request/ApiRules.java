@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
 import com.google.protobuf.Parser;
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AcquireRequest;

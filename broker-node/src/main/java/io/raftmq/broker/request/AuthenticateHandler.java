@@ -3,8 +3,8 @@ package io.raftmq.broker.request;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AuthenticateRequest;
 import io.raftmq.client.wire.proto.AuthenticateResponse;
@@ -38,7 +38,7 @@ final class AuthenticateHandler implements ApiHandler {
                             + " set access=accept on it");
             return;
         }
-        Session session = call.connection().session();
+        Session session = call.caller().session();
         ServerSide login = session.login();
         if (login != null) {
             prove(call, session, login, message);
@@ -67,8 +67,8 @@ final class AuthenticateHandler implements ApiHandler {
 
     /** The nodes' key is too long to be guessed, and they must find each other whoever else is at their address. */
     private void send(String challenge, String user, Call call) {
-        if (access.wrongPasswords().cameLatelyFrom(call.connection().address()) && !user.equals(ClusterKey.USER)) {
-            call.connection().later(LATE_MS, () -> call.answer(answer(challenge)));
+        if (access.wrongPasswords().cameLatelyFrom(call.caller().address()) && !user.equals(ClusterKey.USER)) {
+            call.caller().later(LATE_MS, () -> call.answer(answer(challenge)));
         } else {
             call.answer(answer(challenge));
         }
@@ -82,15 +82,15 @@ final class AuthenticateHandler implements ApiHandler {
             call.answer(answer(proof));
         } catch (ScramException wrong) {
             session.ended(null);
-            access.wrongPasswords().cameFrom(call.connection().address());
-            call.connection().later(LATE_MS, () -> refuse(call, login));
+            access.wrongPasswords().cameFrom(call.caller().address());
+            call.caller().later(LATE_MS, () -> refuse(call, login));
         }
     }
 
     /** A user or password that is a moment old may not be known here yet; who is unknown waits for that as long as who is known. */
     private void refuse(Call call, ServerSide login) {
         if (!call.isOpen()) { // the metadata leader is not asked on behalf of who guesses and goes
-            access.counters().failed(login.user(), call.connection().address());
+            access.counters().failed(login.user(), call.caller().address());
             call.abandon();
             return;
         }
@@ -99,7 +99,7 @@ final class AuthenticateHandler implements ApiHandler {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY, "this node had not heard of the latest change of users", RETRY_MS));
             } else {
-                access.counters().failed(login.user(), call.connection().address());
+                access.counters().failed(login.user(), call.caller().address());
                 call.fail(ErrorCode.UNAUTHENTICATED, "wrong user or password");
             }
         });

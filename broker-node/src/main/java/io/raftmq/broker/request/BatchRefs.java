@@ -1,6 +1,6 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Payload;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.partition.Portion;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.proto.BatchRef;

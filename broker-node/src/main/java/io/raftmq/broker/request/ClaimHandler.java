@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.claim.ClaimRules.Verdict;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.ClaimAnswer;
 import io.raftmq.broker.partition.Decision;
 import io.raftmq.broker.runtime.ClaimCounters;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.BadFilterException;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCompiler;
-import io.raftmq.broker.net.Call;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetaGateway;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.net.Call;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
@@ -31,7 +31,7 @@ final class CreateTopicHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         CreateTopicRequest request = call.header(CreateTopicRequest.parser());
-        if (call.connection().isFromNode()) {
+        if (call.caller().isFromNode()) {
             answer(call, gateway.callHere(MetaApi.CREATE_TOPIC, request).thenApply(CreateTopicResponse.class::cast));
         } else {
             answer(call, create(request));

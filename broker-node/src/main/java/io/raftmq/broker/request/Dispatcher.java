@@ -1,9 +1,9 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.net.Connection;
-import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -63,11 +63,11 @@ public final class Dispatcher implements RequestHandler {
             call.fail(ErrorCode.UNKNOWN_API, "api " + call.apiId() + " is not known here; this broker may be older");
             return;
         }
-        if (api.id() >= FIRST_NODE_API && !isNode.test(call.connection().address())) {
+        if (api.id() >= FIRST_NODE_API && !isNode.test(call.caller().address())) {
             call.fail(Failures.of(
                     ErrorCode.NOT_READY,
                     api + " is between nodes, and "
-                            + call.connection().address().getHostAddress()
+                            + call.caller().address().getHostAddress()
                             + " is not known as an address of one: see cluster.join-from",
                     RETRY_UNKNOWN_ADDRESS_MS));
             return;

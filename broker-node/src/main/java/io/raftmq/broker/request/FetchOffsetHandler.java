@@ -1,9 +1,9 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.broadcast.MemberOffset;
 import io.raftmq.broker.group.CommittedOffset;
 import io.raftmq.broker.group.SharedProgress;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;

@@ -1,6 +1,6 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.KeyHits;
 import io.raftmq.broker.partition.MessageStories;
 import io.raftmq.broker.partition.PartitionMachine;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.broker.quota.Allowance;
 import io.raftmq.broker.quota.CatchUpPace;
@@ -103,7 +103,7 @@ final class FlowControl {
 
     private Drawers drawers(Call call, long topicUid, @Nullable String group) {
         Topic topic = image.get().topic(topicUid).orElse(null);
-        String client = call.connection().clientId();
+        String client = call.caller().clientId();
         return topic == null
                 ? new Drawers(null, group, client, 1)
                 : new Drawers(topic.name(), group, client, shares.of(topic));

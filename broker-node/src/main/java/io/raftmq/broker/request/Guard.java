@@ -4,8 +4,8 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.access.Session;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.request.ApiRules.Rule;
 import io.raftmq.broker.request.ApiRules.Who;
 import io.raftmq.client.wire.ApiKey;
@@ -41,7 +41,7 @@ final class Guard {
             refuseUsersIfOff(api, rule);
             return;
         }
-        Session session = call.connection().session();
+        Session session = call.caller().session();
         MetadataImage image = access.image();
         Rights rights = session.rights(image);
         if (rights != null) {
@@ -65,7 +65,7 @@ final class Guard {
      */
     boolean isToCatchUp(ApiKey api, Call call) {
         Who who = Objects.requireNonNull(ApiRules.of(api)).who();
-        Principal asker = call.connection().session().principal();
+        Principal asker = call.caller().session().principal();
         return (who == Who.ADMINISTRATOR || who == Who.KNOWN_ADMINISTRATOR) && asker != null && !asker.isNode();
     }
 
@@ -76,7 +76,7 @@ final class Guard {
     void onceCaughtUp(ApiKey api, Call call, Runnable then) {
         access.newest().whenComplete((image, thrown) -> {
             if (thrown == null) {
-                call.connection().later(0, () -> {
+                call.caller().later(0, () -> {
                     if (call.isOpen()) {
                         then.run();
                     } else {
@@ -119,7 +119,7 @@ final class Guard {
      * have come here yet.
      */
     void refuse(ApiKey api, Call call, InvalidRequestException refusal) {
-        Principal who = call.connection().session().principal();
+        Principal who = call.caller().session().principal();
         access.newest().whenComplete((image, thrown) -> {
             if (thrown != null) {
                 call.fail(Failures.of(

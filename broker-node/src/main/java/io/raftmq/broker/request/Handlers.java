@@ -1,12 +1,12 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetaGateway;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.quota.CatchUpPace;
 import io.raftmq.broker.quota.LeaderShares;

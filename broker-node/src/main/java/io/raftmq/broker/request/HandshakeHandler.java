@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.proto.HandshakeRequest;
 import io.raftmq.client.wire.proto.HandshakeResponse;
@@ -27,9 +27,9 @@ final class HandshakeHandler implements ApiHandler {
         HandshakeRequest request = call.header(HandshakeRequest.parser());
         InvalidRequestException.require(
                 request.getClientId().length() <= MAX_CLIENT_ID, "client_id is longer than " + MAX_CLIENT_ID);
-        call.connection().nameClient(request.getClientId());
+        call.caller().nameClient(request.getClientId());
         if (request.getClientId().startsWith(PeerLinks.NODE_CLIENT_ID)) {
-            call.connection().markFromNode();
+            call.caller().markFromNode();
         }
         Identity own = identity.get();
         call.answer(HandshakeResponse.newBuilder()

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.net.Call;
 import io.raftmq.client.wire.proto.DirectoryInfo;
 import io.raftmq.client.wire.proto.InquireRequest;
 import io.raftmq.client.wire.proto.InquireResponse;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.deadletter.DeadLetter;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.DeadLetterQueues;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.broker.runtime.LeaderContext;

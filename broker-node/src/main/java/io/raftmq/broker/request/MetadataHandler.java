@@ -2,8 +2,8 @@ package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.MetaFailures;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -48,7 +48,7 @@ final class MetadataHandler implements ApiHandler {
         InvalidRequestException.require(
                 request.getTopicsCount() <= MAX_TOPICS, "at most " + MAX_TOPICS + " topics in one request");
         MetadataImage image = meta.image();
-        Principal who = call.connection().session().principal();
+        Principal who = call.caller().session().principal();
         Predicate<String> sees = Access.sees(who, image);
         List<String> missing = request.getTopicsList().stream()
                 .filter(name -> !sees.test(name) || image.topic(name).isEmpty())
@@ -110,7 +110,7 @@ final class MetadataHandler implements ApiHandler {
         MetadataResponse answer = RouteAnswers.metadata(
                 image,
                 request.getTopicsList(),
-                Access.sees(call.connection().session().principal(), image),
+                Access.sees(call.caller().session().principal(), image),
                 missing,
                 meta.leaderNode(),
                 partitions::leaderHeard);

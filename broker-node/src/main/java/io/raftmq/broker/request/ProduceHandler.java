@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.partition.BatchRefusedException;
 import io.raftmq.broker.partition.CheckedBatch;
 import io.raftmq.broker.partition.Decision;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.runtime.BrokerCounters;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.ReceiveRequest;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.deadletter.DeadLetter;
 import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.DeadLetterNames;
 import io.raftmq.broker.partition.Decision;
 import io.raftmq.broker.partition.Outcome;

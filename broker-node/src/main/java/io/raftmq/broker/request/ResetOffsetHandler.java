@@ -1,6 +1,6 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;

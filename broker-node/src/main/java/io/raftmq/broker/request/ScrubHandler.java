@@ -1,8 +1,8 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
@@ -69,7 +69,7 @@ final class ScrubHandler implements ApiHandler {
             call.fail(ErrorCode.UNKNOWN_NODE, "the cluster has no node " + request.getNodeId());
             return;
         }
-        if (node.client().port() == 0 || call.connection().isFromNode()) {
+        if (node.client().port() == 0 || call.caller().isFromNode()) {
             call.fail(ErrorCode.NOT_READY, "the address of node " + node.id() + " is not known yet");
             return;
         }

@@ -1,8 +1,8 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.BadFilterException;
 import io.raftmq.broker.filter.FilterCompiler;
-import io.raftmq.broker.net.Call;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.held.HeldRun;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.partition.GroupStory;
 import io.raftmq.broker.partition.MessageStories;
 import io.raftmq.broker.partition.PartitionMachine;

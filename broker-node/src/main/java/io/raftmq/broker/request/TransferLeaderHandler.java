@@ -1,9 +1,9 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetaGateway;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -108,7 +108,7 @@ final class TransferLeaderHandler implements ApiHandler {
 
     private void passOn(Call call, TransferLeaderRequest request, MetadataImage now, Partition partition) {
         Node leader = now.node(partition.leader()).orElse(null);
-        if (leader == null || leader.client().port() == 0 || call.connection().isFromNode()) {
+        if (leader == null || leader.client().port() == 0 || call.caller().isFromNode()) {
             call.fail(ErrorCode.NOT_LEADER, "the partition's leader is not known here");
             return;
         }

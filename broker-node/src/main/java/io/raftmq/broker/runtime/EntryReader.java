@@ -3,11 +3,11 @@ package io.raftmq.broker.runtime;
 import com.google.protobuf.MessageLite;
 import io.netty.util.ReferenceCounted;
 import io.netty.util.internal.OutOfDirectMemoryError;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.held.Body;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
-import io.raftmq.broker.net.Payload;
 import io.raftmq.broker.partition.QueueEntry;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
@@ -68,7 +68,7 @@ public final class EntryReader implements AutoCloseable {
         }
         // What a consumer does not take away would be in memory once more for each of its requests; the log's is on
         // disk.
-        List<ReferenceCounted> recent = call.connection().takesAnswers() ? EntryParts.recent(parcels, group) : null;
+        List<ReferenceCounted> recent = call.caller().takesAnswers() ? EntryParts.recent(parcels, group) : null;
         if (recent != null) {
             answer(call, header, recent, unsent);
             return;
@@ -118,7 +118,7 @@ public final class EntryReader implements AutoCloseable {
         List<ReferenceCounted> parts = new ArrayList<>();
         boolean handedOn = false;
         try {
-            EntryParts.addStored(parcels, group, parts, () -> !call.connection().isBehind());
+            EntryParts.addStored(parcels, group, parts, () -> !call.caller().isBehind());
             handedOn = true;
             answer(call, header, parts, unsent);
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {

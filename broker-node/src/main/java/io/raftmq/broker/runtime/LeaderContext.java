@@ -1,10 +1,10 @@
 package io.raftmq.broker.runtime;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
-import io.raftmq.broker.net.Payload;
 import io.raftmq.broker.partition.DeadLetterNames;
 import io.raftmq.broker.partition.Decision;
 import io.raftmq.broker.partition.FiredTimers;

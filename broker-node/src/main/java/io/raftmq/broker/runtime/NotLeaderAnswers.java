@@ -1,6 +1,6 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.net.Failures;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.LeaderHint;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.runtime;
 
 import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.group.LaneCounts;
-import io.raftmq.broker.net.Call;
-import io.raftmq.broker.net.Failures;
 import io.raftmq.broker.partition.Retention;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.LeaderHeard;

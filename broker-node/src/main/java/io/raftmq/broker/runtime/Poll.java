@@ -1,6 +1,6 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 import org.jspecify.annotations.Nullable;
 
 /** A request that waits for something to be stored or to become visible. Owned by the partition's loop. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.client.wire.proto.PingResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;

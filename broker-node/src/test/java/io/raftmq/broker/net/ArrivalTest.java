@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftmq.broker.api.Call;
 import io.raftmq.client.wire.BadFrameException;
 import io.raftmq.client.wire.ErrorCode;
 import java.net.InetAddress;

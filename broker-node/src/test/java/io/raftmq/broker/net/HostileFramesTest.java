@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.raftmq.broker.WireProbe;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;

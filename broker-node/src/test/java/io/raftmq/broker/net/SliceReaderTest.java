@@ -8,6 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftmq.broker.api.LentBuffer;
+import io.raftmq.broker.api.SliceRegion;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.io.ByteArrayOutputStream;

@@ -50,7 +50,7 @@ class CatchingUpTest {
         ApiTable table = ApiTable.of(Map.of(
                 ApiKey.PING,
                 call -> { // a login, for short
-                    call.connection().session().ended(new Principal("admin", ANY));
+                    call.caller().session().ended(new Principal("admin", ANY));
                     call.answer(PingResponse.getDefaultInstance());
                 },
                 ApiKey.ALTER_USER,

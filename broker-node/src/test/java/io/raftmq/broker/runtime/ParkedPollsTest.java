@@ -2,7 +2,7 @@ package io.raftmq.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.net.Call;
+import io.raftmq.broker.api.Call;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

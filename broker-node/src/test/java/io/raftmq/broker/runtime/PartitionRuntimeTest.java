@@ -3,8 +3,8 @@ package io.raftmq.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.WireProbe;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.net.Call;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.CheckedBatch;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.net;
+package io.raftmq.broker.api;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.net;
+package io.raftmq.broker.api;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
@@ -30,7 +30,7 @@ public final class SliceRegion extends DefaultFileRegion {
     }
 
     /** Appends bytes of this region to the buffer, which has room for them; from where the file's system has them, as a transfer would. */
-    void read(long from, ByteBuf into, int length) throws IOException {
+    public void read(long from, ByteBuf into, int length) throws IOException {
         long start = slice.position() + offset + from;
         for (int done = 0; done < length; ) {
             int read = into.writeBytes(slice.channel(), start + done, length - done);

@@ -1,4 +1,4 @@
-package io.raftmq.broker.net;
+package io.raftmq.broker.api;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.FileRegion;

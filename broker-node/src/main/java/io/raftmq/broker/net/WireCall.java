@@ -3,19 +3,18 @@ package io.raftmq.broker.net;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Payload;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.InboundFrame;
 import io.raftmq.client.wire.OutboundFrame;
 import io.raftmq.client.wire.proto.Failure;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request and the way back to who asked. Answered exactly once: the first answer counts, and releases the request's
- * bytes. Answers may come from any thread; the request's bytes are read by one thread at a time, before the answer.
- */
-public final class Call {
+/** A request that arrived as a frame of the native protocol. */
+final class WireCall implements Call {
     private static final Runnable NOTHING = () -> {};
 
     private final InboundFrame frame;
@@ -26,32 +25,28 @@ public final class Call {
     private @Nullable Object header;
     private @Nullable Parser<?> headerParser;
 
-    Call(InboundFrame frame, Connection connection, int size) {
+    WireCall(InboundFrame frame, Connection connection, int size) {
         this.frame = frame;
         this.connection = connection;
         this.size = size;
     }
 
-    /** The api number on the wire, known to this build or not. */
+    @Override
     public int apiId() {
         return frame.apiId();
     }
 
-    /** The api, or null when this build does not know it. */
+    @Override
     public @Nullable ApiKey api() {
         return frame.api();
     }
 
-    /** The connection it came by. */
-    public Connection connection() {
+    @Override
+    public Caller caller() {
         return connection;
     }
 
-    /**
-     * The header, parsed; once, whoever asks for it.
-     *
-     * @throws io.raftmq.client.wire.MalformedException if it is not a message of that type
-     */
+    @Override
     @SuppressWarnings("unchecked") // a parser makes messages of one type
     public <T> T header(Parser<T> parser) {
         Object known = header;
@@ -64,45 +59,27 @@ public final class Call {
         return parsed;
     }
 
-    /** The payload; valid until the call is answered. */
+    @Override
     public ByteBuf payload() {
         return frame.payload();
     }
 
-    /** Bytes of the payload. */
-    public int payloadBytes() {
-        return frame.payload().readableBytes();
-    }
-
-    /** What the request takes in memory, about, bytes. */
+    @Override
     public int size() {
         return size;
     }
 
-    /** Whether an answer can still reach who asked. */
+    @Override
     public boolean isOpen() {
         return connection.isOpen() && !answered.get();
     }
 
-    /** Runs {@code release} once the call is answered. To be set once, by whoever reserved something for the call. */
+    @Override
     public void whenAnswered(Runnable release) {
         whenAnswered = release;
     }
 
-    /** Answers with a header alone. */
-    public void answer(MessageLite header) {
-        answer(header, Payload.EMPTY);
-    }
-
-    /** Answers with a header and the bytes behind it, which this call now owns. */
-    public void answer(MessageLite header, Payload payload) {
-        answer(header, payload, NOTHING);
-    }
-
-    /**
-     * As {@link #answer(MessageLite, Payload)}; {@code lost} runs, on any thread, when the answer certainly did not reach
-     * who asked. That it does not run proves nothing.
-     */
+    @Override
     public void answer(MessageLite header, Payload payload, Runnable lost) {
         if (!answered.compareAndSet(false, true)) {
             payload.release();
@@ -120,17 +97,7 @@ public final class Call {
         }
     }
 
-    /** Fails the request. */
-    public void fail(ErrorCode code, String message) {
-        fail(Failures.of(code, message));
-    }
-
-    /** Fails the request, which met a fault of this node's. */
-    public void failForFault() {
-        fail(ErrorCode.INTERNAL, "the broker met a fault of its own; its log says which");
-    }
-
-    /** Fails the request. */
+    @Override
     public void fail(Failure failure) {
         if (!answered.compareAndSet(false, true)) {
             return;
@@ -145,7 +112,7 @@ public final class Call {
         }
     }
 
-    /** Lets go of a request whose asker is gone. */
+    @Override
     public void abandon() {
         if (answered.compareAndSet(false, true)) {
             letGo();

@@ -1,0 +1,37 @@
+package io.raftmq.broker.api;
+
+import io.raftmq.broker.access.Session;
+import java.net.InetAddress;
+
+/** The client behind a {@link Call}, whatever protocol it speaks. Each caller belongs to one event loop. */
+public interface Caller {
+    /** The address that the client connects from. */
+    InetAddress address();
+
+    /** Whether a response can still reach the client. */
+    boolean isOpen();
+
+    /** Whether earlier responses have been sent, apart from what fits into the socket buffer. */
+    boolean takesAnswers();
+
+    /** Whether so many response bytes are waiting that no more should be copied into memory. */
+    boolean isBehind();
+
+    /** The client's authentication state. Owned by the caller's event loop. */
+    Session session();
+
+    /** Runs a short task on the caller's event loop after a delay, which may be 0. */
+    void later(int ms, Runnable task);
+
+    /** Records the id that the client gave itself. Quotas apply to it. */
+    void nameClient(String id);
+
+    /** The id that the client gave itself; empty if none. */
+    String clientId();
+
+    /** Records that the client is another node of the cluster. */
+    void markFromNode();
+
+    /** Whether the client is another node. A request that a node forwarded is not forwarded again. */
+    boolean isFromNode();
+}
