@@ -1,54 +1,23 @@
 package io.raftmq.broker;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.raftmq.broker.access.Access;
 import io.raftmq.broker.admin.AdminServer;
 import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
-import io.raftmq.broker.cluster.ImageWaits;
-import io.raftmq.broker.cluster.MetaGateway;
-import io.raftmq.broker.cluster.NodeAddresses;
-import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.NotTakenException;
-import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
-import io.raftmq.broker.net.NodeLogin;
-import io.raftmq.broker.net.PeerLinks;
-import io.raftmq.broker.net.PortTls;
-import io.raftmq.broker.net.WireServer;
-import io.raftmq.broker.partition.HeldLimits;
-import io.raftmq.broker.partition.PartitionLimits;
-import io.raftmq.broker.quota.Quotas;
-import io.raftmq.broker.request.ApiTable;
-import io.raftmq.broker.request.Dispatcher;
-import io.raftmq.broker.request.Handlers;
-import io.raftmq.broker.runtime.BrokerCounters;
-import io.raftmq.broker.runtime.DiskWatch;
-import io.raftmq.broker.runtime.EntryReader;
-import io.raftmq.broker.runtime.FileSystemSpace;
-import io.raftmq.broker.runtime.PartitionHost;
-import io.raftmq.broker.runtime.PartitionLoops;
-import io.raftmq.broker.runtime.Partitions;
-import io.raftmq.broker.runtime.Quarantine;
-import io.raftmq.broker.runtime.RuntimeServices;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.record.UnreadableRecordException;
-import io.raftmq.meta.runtime.MetadataService;
-import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
-import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.LogFullException;
 import io.raftmq.store.commitlog.UnsupportedFormatException;
-import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.state.StateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
-    private static final int READERS = 2;
 
     private final BrokerConfig config;
     private final FaultHandler faults;
@@ -69,6 +37,7 @@ public final class BrokerNode implements AutoCloseable {
     private final ClosingOrder closing = new ClosingOrder();
     private @Nullable NodeView view;
     private @Nullable AdminServer admin;
+    private @Nullable BrokerApi api;
 
     /**
      * A node that does nothing yet.
@@ -124,6 +93,11 @@ public final class BrokerNode implements AutoCloseable {
         return Objects.requireNonNull(view, "the node has not started");
     }
 
+    /** What this node's front ends call. */
+    BrokerApi api() {
+        return Objects.requireNonNull(api, "the node has not started");
+    }
+
     /** Hands leadership over, for at most {@code shutdown.transfer}, and stops; what was acknowledged stays. */
     @Override
     public void close() {
@@ -132,123 +106,23 @@ public final class BrokerNode implements AutoCloseable {
 
     private void startIn(DataDirectory directory)
             throws IdentityException, NotTakenException, IOException, InterruptedException {
-        NodeAddresses addresses = closing.add(new NodeAddresses(config));
-        EventLoops loops = closing.add(new EventLoops("loop", config.loops()));
-        Access access = Access.of(config.access());
-        NodeLogin login = new NodeLogin(access.key(), access.mode() == Access.Mode.REQUIRE);
-        PortTls tls = closing.add(PortTls.of(config.clientTls()));
-        PeerLinks links = closing.add(new PeerLinks(config.nodeId(), tls, loops, login));
-        ApiTable unready = Handlers.whileStarting(config, directory::identity, access);
-        Dispatcher dispatcher = new Dispatcher(unready, addresses::contains, access);
-        WireServer server = closing.add(
-                new WireServer(config.listenHost(), config.clientPort(), config.net(), tls, loops, dispatcher));
-
-        RegisterNodeRequest registration = Startup.registration(config, directory.identity(), server.port());
-        ClusterEntry entry = new ClusterEntry(config, directory, links, registration);
+        NodeAssembly assembly = new NodeAssembly(config, directory, closing);
+        NodeAssembly.Network network = assembly.openNetwork();
+        int port = network.server().port();
+        RegisterNodeRequest registration = Startup.registration(config, directory.identity(), port);
+        ClusterEntry entry = new ClusterEntry(config, directory, network.links(), registration);
         if (config.httpPort() >= 0) {
             admin = closing.add(new AdminServer(config.listenHost(), config.httpPort(), entry::waitsFor));
         }
         entry.enter();
-        PeerAddress self = new PeerAddress(
-                config.advertisedHost(), config.raftPort(), directory.identity().incarnation());
-
-        RaftStore store = closing.add(RaftStore.open(
-                Startup.storeOptions(config, directory.openStore(), directory.identity(), self), loops, faults));
-        // Ends after the metadata service, whose listeners use it.
-        ScheduledExecutorService timer = closing.add(
-                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-timer", true)),
-                ScheduledExecutorService::shutdownNow);
-        MetadataService meta = closing.add(MetadataService.start(
-                store::start,
-                Startup.metadataOptions(config, directory.identity()),
-                () -> System.nanoTime() / 1_000_000,
-                faults));
-        Startup.refuseNewAddress(directory.identity(), self, meta.image());
-        MetaGateway gateway = new MetaGateway(
-                meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
-
-        BrokerCounters counters = new BrokerCounters();
-        DiskWatch disk = new DiskWatch(
-                new FileSystemSpace(config.dataDir()), config.storage(), store::stats, server::requestBytes);
-        disk.look();
-        Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
-        NodeAgent agent = closing.add(
-                new NodeAgent(
-                        registration,
-                        self.incarnation(),
-                        gateway,
-                        timer,
-                        disk::usedPercent,
-                        () -> meta.image().index(),
-                        quarantine::damaged,
-                        stopNode),
-                NodeAgent::close);
-        Partitions partitions = new Partitions();
-        PartitionLoops partitionLoops = closing.add(new PartitionLoops(loops));
-        EntryReader reader = closing.add(new EntryReader(READERS, counters));
-        RuntimeServices services = new RuntimeServices(
-                config.limits(),
-                PartitionLimits.DEFAULT.with(
-                        HeldLimits.DEFAULT.carryingFrom(config.limits().carryFromBytes())),
-                partitionLoops,
-                reader,
-                counters,
-                Startup.endpoints(meta::image),
-                store::medianClockMillis,
-                System::nanoTime,
-                group -> meta.image().settingsOf(group));
-        PartitionHost host = closing.add(new PartitionHost(
-                store,
-                self,
-                config.nodeId(),
-                services,
-                partitions,
-                new PartitionReports(config.nodeId(), agent::epoch, gateway, timer),
-                disk,
-                quarantine,
-                meta::image,
-                agent::epoch));
-        ImageWaits images = new ImageWaits(meta::image);
-        meta.onChange(image -> {
-            host.metadataChanged();
-            images.update(image);
-            addresses.update(image);
-        });
-
-        Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
-        view = new NodeView(
-                config, server, store, meta, partitions, host, counters, quotas, access, disk, agent::epoch);
+        NodeAssembly.Storage storage = assembly.openStorage(network, faults);
+        NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
+        view = hosting.view();
         if (admin != null) {
             admin.show(view);
-            closing.add(admin); // once more: it must end before what it shows
+            closing.add(admin); // a second time: it must close before the parts that it shows
         }
-        host.start();
-        agent.start();
-        if (config.limits().stateCheckInterval().toMillis() > 0) {
-            store.stateChecks().start(config.limits().stateCheckInterval());
-        }
-        access.serve(meta);
-        if (config.storage().scrubInterval().toMillis() > 0) {
-            store.scrubber()
-                    .schedule(config.storage().scrubInterval(), config.storage().scrubRate());
-        }
-        dispatcher.serve(Handlers.serving(
-                config,
-                directory::identity,
-                access,
-                meta,
-                gateway,
-                images,
-                links,
-                partitions,
-                quarantine,
-                store.scrubber(),
-                counters,
-                quotas,
-                disk::admits,
-                System::nanoTime));
-        closing.add(dispatcher, stopping -> stopping.serve(unready));
-        closing.add(Handover.of(config, store, partitions), Handover::handOver);
-        LOG.info("node {}: serves clients at {}:{}", config.nodeId(), config.advertisedHost(), server.port());
+        api = assembly.serve(network, storage, hosting);
+        LOG.info("node {}: serves clients at {}:{}", config.nodeId(), config.advertisedHost(), port);
     }
 }

@@ -2,6 +2,8 @@ package io.raftmq.broker.net;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.Frame;
@@ -24,6 +27,7 @@ import io.raftmq.client.wire.proto.HandshakeRequest;
 import io.raftmq.client.wire.tls.TlsTrouble;
 import io.raftmq.store.EventLoops;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +102,19 @@ final class PeerLink {
 
     /** Sends a request; fails with {@link PeerFailureException}. Completed on the link's event loop. */
     <T> CompletableFuture<T> call(ApiKey api, MessageLite header, Parser<T> answer, Duration timeout) {
-        Pending<T> asked = new Pending<>(api, header, answer);
+        return submit(new Pending<>(api, header, null, frame -> frame.header(answer)), timeout);
+    }
+
+    /** As {@link #call}, with a payload in both directions. */
+    <T> CompletableFuture<Response<T>> exchange(
+            ApiKey api, MessageLite header, ByteBuffer payload, Parser<T> answer, Duration timeout) {
+        return submit(
+                new Pending<>(
+                        api, header, payload, frame -> new Response<>(frame.header(answer), frame.payloadToKeep())),
+                timeout);
+    }
+
+    private <T> CompletableFuture<T> submit(Pending<T> asked, Duration timeout) {
         loop.execute(() -> {
             if (pending.size() + whenConnected.size() >= MAX_PENDING) {
                 asked.fail(PeerFailureException.busy("too many requests wait for " + target));
@@ -187,8 +204,8 @@ final class PeerLink {
     private void introduce(Channel to) {
         to.writeAndFlush(OutboundFrame.oneWay(ApiKey.HANDSHAKE, introduction, null));
         var unused = login.with(target.getHostString() + ":" + target.getPort(), message -> {
-                    Pending<AuthenticateResponse> asked =
-                            new Pending<>(ApiKey.AUTHENTICATE, message, AuthenticateResponse.parser());
+                    Pending<AuthenticateResponse> asked = new Pending<>(
+                            ApiKey.AUTHENTICATE, message, null, frame -> frame.header(AuthenticateResponse.parser()));
                     expire(asked, LOGIN_TIMEOUT);
                     send(to, asked);
                     return asked.result;
@@ -240,7 +257,8 @@ final class PeerLink {
         }
         asked.correlation = ++lastCorrelation;
         pending.put(asked.correlation, asked);
-        to.writeAndFlush(OutboundFrame.request(asked.api, asked.correlation, asked.header, null))
+        ByteBuf payload = asked.payload == null ? null : Unpooled.wrappedBuffer(asked.payload.duplicate());
+        to.writeAndFlush(OutboundFrame.request(asked.api, asked.correlation, asked.header, payload))
                 .addListener(sent -> {
                     if (!sent.isSuccess()) {
                         to.close();
@@ -253,15 +271,17 @@ final class PeerLink {
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final ApiKey api;
         private final MessageLite header;
-        private final Parser<T> parser;
+        private final @Nullable ByteBuffer payload;
+        private final Function<InboundFrame, T> parser;
         /** The connection that it went over; null as long as it has not gone. */
         private @Nullable Channel over;
 
         private int correlation;
 
-        Pending(ApiKey api, MessageLite header, Parser<T> parser) {
+        Pending(ApiKey api, MessageLite header, @Nullable ByteBuffer payload, Function<InboundFrame, T> parser) {
             this.api = api;
             this.header = header;
+            this.payload = payload;
             this.parser = parser;
         }
 
@@ -274,7 +294,7 @@ final class PeerLink {
                 if (frame.isError()) {
                     fail(PeerFailureException.answered(frame.header(Failure.parser())));
                 } else {
-                    result.complete(frame.header(parser));
+                    result.complete(parser.apply(frame));
                 }
             } catch (MalformedException e) {
                 fail(PeerFailureException.unanswered(ErrorCode.MALFORMED, "the node's answer: " + e.getMessage()));

@@ -2,10 +2,12 @@ package io.raftmq.broker.net;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.HandshakeRequest;
 import io.raftmq.store.EventLoops;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +22,7 @@ public final class PeerLinks implements AutoCloseable {
     private final PortTls tls;
     private final HandshakeRequest introduction;
     private final NodeLogin login;
-    private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
+    private final Map<Key, PeerLink> links = new ConcurrentHashMap<>();
 
     /** Links without a login. */
     public PeerLinks(int nodeId, PortTls tls, EventLoops loops) {
@@ -52,13 +54,34 @@ public final class PeerLinks implements AutoCloseable {
      */
     public <T> CompletableFuture<T> call(
             String host, int port, ApiKey api, MessageLite header, Parser<T> answer, Duration timeout) {
-        return links.computeIfAbsent(
-                        host + ":" + port,
-                        // A name is resolved when the link connects, each time anew.
-                        key -> new PeerLink(
-                                InetSocketAddress.createUnresolved(host, port), tls, loops, introduction, login))
-                .call(api, header, answer, timeout);
+        return link(host, port, 0).call(api, header, answer, timeout);
     }
+
+    /**
+     * As {@link #call}, with a payload in both directions.
+     *
+     * @param link which of the connections to that node to use, from 1; requests on one connection arrive in order
+     */
+    public <T> CompletableFuture<Response<T>> exchange(
+            String host,
+            int port,
+            int link,
+            ApiKey api,
+            MessageLite header,
+            ByteBuffer payload,
+            Parser<T> answer,
+            Duration timeout) {
+        return link(host, port, link).exchange(api, header, payload, answer, timeout);
+    }
+
+    private PeerLink link(String host, int port, int number) {
+        return links.computeIfAbsent(
+                new Key(host, port, number),
+                // The host name is resolved each time the link connects.
+                key -> new PeerLink(InetSocketAddress.createUnresolved(host, port), tls, loops, introduction, login));
+    }
+
+    private record Key(String host, int port, int number) {}
 
     @Override
     public void close() {

@@ -1,6 +1,7 @@
 package io.raftmq.broker.net;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Caller;
 import java.net.InetAddress;
 
 /** Takes every request that arrives. */
@@ -18,7 +19,7 @@ public interface RequestHandler {
     }
 
     /** Whether a connection is a stranger's where all must log in. Asked on its event loop. */
-    default boolean isStranger(Connection connection) {
+    default boolean isStranger(Caller connection) {
         return false;
     }
 }

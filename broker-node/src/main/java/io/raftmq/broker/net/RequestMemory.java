@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Bounds the bytes of requests that all connections together hold unanswered. What was taken in lies on the heap until it is
  * replicated, on its way to each follower once more: so the bound follows the heap. Thread-safe.
  */
-final class RequestMemory {
+public final class RequestMemory {
     private static final long LEAST = 32L << 20;
     private static final int SHARE_OF_HEAP = 8;
 
@@ -19,11 +19,11 @@ final class RequestMemory {
     }
 
     /** Counts the bytes in; answers whether they still are within the bound. Each call is undone by {@link #release}. */
-    boolean take(long bytes) {
+    public boolean take(long bytes) {
         return used.addAndGet(bytes) <= bound;
     }
 
-    void release(long bytes) {
+    public void release(long bytes) {
         used.addAndGet(-bytes);
     }
 

@@ -75,6 +75,11 @@ public final class WireServer implements AutoCloseable {
         return memory.used();
     }
 
+    /** The limit that the requests of all protocols share. */
+    public RequestMemory memory() {
+        return memory;
+    }
+
     public NetCounters counters() {
         return counters;
     }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** The limits of what a request's fields may say. Each check answers the refusal, or null when all is well. */
 final class Checks {
     static final int MAX_GROUP_BYTES = 255;
-    static final int MAX_MEMBER_BYTES = 255;
     static final int MAX_NOTE_BYTES = 1_024;
     static final int MAX_METADATA_BYTES = 4_096;
     static final int MAX_MESSAGES = 1_000;
@@ -33,8 +32,10 @@ final class Checks {
     }
 
     static <A> Decision.@Nullable Refused<A> member(String name) {
-        int bytes = name.length() > MAX_MEMBER_BYTES ? name.length() : name.getBytes(StandardCharsets.UTF_8).length;
-        return within("the member's id in bytes", bytes, 1, MAX_MEMBER_BYTES);
+        int bytes = name.length() > EntryFormat.MAX_MEMBER_BYTES
+                ? name.length()
+                : name.getBytes(StandardCharsets.UTF_8).length;
+        return within("the member's id in bytes", bytes, 1, EntryFormat.MAX_MEMBER_BYTES);
     }
 
     static <A> Decision.@Nullable Refused<A> claimKey(String group, String key) {

@@ -20,6 +20,7 @@ final class EntryFormat {
     static final int HEADER_SIZE = 20;
     static final int COUNT_AT = 2;
     static final int MAX_RECORDS = 65_535;
+    static final int MAX_MEMBER_BYTES = 255;
     /** Raft takes no larger payload. */
     static final int MAX_BYTES = 8 << 20;
 

@@ -142,7 +142,7 @@ final class ReceiveDecider {
             // The plans are dropped; the receive that follows makes its own.
             return new Decision.Done<>(Received.ON_OFFER);
         }
-        String holder = LeaseHolder.name(request.getMember(), request.getTerms(), Checks.MAX_MEMBER_BYTES);
+        String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);
         Leasing leasing = new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), holder, time);
         leasing.apply(due, ways);
         ProposedEntry entry = expiry.expire(group, due.expired(), fresh.kept(), time);

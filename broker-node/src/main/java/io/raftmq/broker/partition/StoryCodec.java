@@ -33,7 +33,7 @@ final class StoryCodec {
     }
 
     static NameMember readNameMember(ByteSource from) {
-        return new NameMember(from.text(Checks.MAX_MEMBER_BYTES));
+        return new NameMember(from.text(EntryFormat.MAX_MEMBER_BYTES));
     }
 
     static Redeliver readRedeliver(ByteSource from) {

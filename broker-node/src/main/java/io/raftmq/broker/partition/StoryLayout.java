@@ -153,7 +153,7 @@ final class StoryLayout {
     static void load(StateReader from, Members members, Redeliveries redeliveries) {
         from.scan(new byte[] {MEMBER}, new byte[] {MEMBER + 1}, (key, value) -> {
             ByteSource fields = new ByteSource(value);
-            members.restore(fields.varint(1, Integer.MAX_VALUE), fields.text(Checks.MAX_MEMBER_BYTES));
+            members.restore(fields.varint(1, Integer.MAX_VALUE), fields.text(EntryFormat.MAX_MEMBER_BYTES));
             fields.end();
             return true;
         });

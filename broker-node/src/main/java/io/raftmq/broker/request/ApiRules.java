@@ -93,7 +93,13 @@ final class ApiRules {
                 ApiKey.ALTER_QUOTA,
                 ApiKey.LIST_QUOTAS);
         rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS);
-        rule(Who.NODE, ApiKey.INQUIRE, ApiKey.REGISTER_NODE, ApiKey.NODE_HEARTBEAT, ApiKey.REPORT_PARTITIONS);
+        rule(
+                Who.NODE,
+                ApiKey.INQUIRE,
+                ApiKey.REGISTER_NODE,
+                ApiKey.NODE_HEARTBEAT,
+                ApiKey.REPORT_PARTITIONS,
+                ApiKey.FORWARD);
     }
 
     private ApiRules() {}

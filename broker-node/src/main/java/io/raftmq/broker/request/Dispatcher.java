@@ -2,8 +2,8 @@ package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
-import io.raftmq.broker.net.Connection;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -15,12 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings each request to its api's handler, and turns whatever a handler throws into a typed answer. Requests between
- * nodes (apis 100 and up) are taken from the cluster's addresses only. Thread-safe.
+ * nodes are taken from the cluster's addresses only. Thread-safe.
  */
 public final class Dispatcher implements RequestHandler {
-    /** Apis from this number on are between nodes. */
-    public static final int FIRST_NODE_API = 100;
-
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
     private static final int RETRY_NOT_READY_MS = 100;
     /** A node's name may stand for another address since a moment. */
@@ -52,7 +49,7 @@ public final class Dispatcher implements RequestHandler {
     }
 
     @Override
-    public boolean isStranger(Connection connection) {
+    public boolean isStranger(Caller connection) {
         return guard.isStranger(connection.session());
     }
 
@@ -63,7 +60,7 @@ public final class Dispatcher implements RequestHandler {
             call.fail(ErrorCode.UNKNOWN_API, "api " + call.apiId() + " is not known here; this broker may be older");
             return;
         }
-        if (api.id() >= FIRST_NODE_API && !isNode.test(call.caller().address())) {
+        if (api.isBetweenNodes() && !isNode.test(call.caller().address())) {
             call.fail(Failures.of(
                     ErrorCode.NOT_READY,
                     api + " is between nodes, and "
@@ -106,7 +103,7 @@ public final class Dispatcher implements RequestHandler {
             }
         } catch (RuntimeException e) {
             LOG.error("{}: unexpected fault", call, e);
-            call.fail(ErrorCode.INTERNAL, "the broker met a fault of its own; its log says which");
+            call.failForFault();
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Caller;
 import io.raftmq.client.wire.BadFrameException;
 import io.raftmq.client.wire.ErrorCode;
 import java.net.InetAddress;
@@ -23,7 +24,7 @@ class ArrivalTest {
         }
 
         @Override
-        public boolean isStranger(Connection connection) {
+        public boolean isStranger(Caller connection) {
             return !known;
         }
     };

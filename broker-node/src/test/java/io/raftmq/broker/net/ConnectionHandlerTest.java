@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Caller;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class ConnectionHandlerTest {
         }
 
         @Override
-        public boolean isStranger(Connection connection) {
+        public boolean isStranger(Caller connection) {
             return stranger;
         }
     };

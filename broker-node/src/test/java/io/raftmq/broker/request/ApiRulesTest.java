@@ -40,9 +40,7 @@ class ApiRulesTest {
     void eachApiSaysWhatItNeeds(ApiKey api) {
         Rule<?> rule = ApiRules.of(api);
         assertThat(rule).as("%s has no rule in ApiRules: who may ask it?", api).isNotNull();
-        assertThat(rule.who() == Who.NODE)
-                .as("%s is between nodes", api)
-                .isEqualTo(api.id() >= Dispatcher.FIRST_NODE_API);
+        assertThat(rule.who() == Who.NODE).as("%s is between nodes", api).isEqualTo(api.isBetweenNodes());
         if (rule.who() == Who.USER && !OPEN_TO_EACH_USER.contains(api)) {
             assertThatThrownBy(() -> askWithNothing(rule))
                     .as("%s by a user without grants", api)

@@ -74,7 +74,7 @@ class DispatcherTest {
                 WireProbe.Reply reply = probe.ask(api, PingRequest.getDefaultInstance());
                 boolean ofUsers =
                         api == ApiKey.ALTER_USER || api == ApiKey.LIST_USERS; // nodes pass them on to this one
-                assertThat(reply.failed()).as("%s", api).isEqualTo(api.id() >= Dispatcher.FIRST_NODE_API || ofUsers);
+                assertThat(reply.failed()).as("%s", api).isEqualTo(api.isBetweenNodes() || ofUsers);
             }
         }
     }

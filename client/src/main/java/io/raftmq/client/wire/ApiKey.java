@@ -60,9 +60,10 @@ public enum ApiKey {
     INQUIRE(100),
     REGISTER_NODE(101),
     NODE_HEARTBEAT(102),
-    REPORT_PARTITIONS(103);
+    REPORT_PARTITIONS(103),
+    FORWARD(104);
 
-    private static final ApiKey[] BY_ID = new ApiKey[128];
+    private static final ApiKey[] BY_ID = new ApiKey[256];
 
     static {
         for (ApiKey key : values()) {
@@ -96,6 +97,36 @@ public enum ApiKey {
             LIST_USERS,
             ALTER_CLUSTER);
 
+    private static final Set<ApiKey> BETWEEN_NODES =
+            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD);
+
+    private static final Set<ApiKey> FOR_PARTITION_LEADER = EnumSet.of(
+            PRODUCE,
+            FETCH,
+            LIST_OFFSETS,
+            COMMIT_OFFSET,
+            FETCH_OFFSET,
+            RESET_OFFSET,
+            RECEIVE,
+            ACK,
+            CHANGE_INVISIBLE,
+            END_TRANSACTION,
+            CHECK_TRANSACTIONS,
+            LIST_TRANSACTIONS,
+            CANCEL_TIMER,
+            LIST_TIMERS,
+            LIST_DEAD_LETTERS,
+            RESEND_DEAD_LETTERS,
+            DELETE_DEAD_LETTERS,
+            ACQUIRE,
+            COPY_PROGRESS,
+            CLAIM,
+            SETTLE_CLAIM,
+            LIST_PRODUCERS,
+            FIND_MESSAGES,
+            TRACE_MESSAGE,
+            REDELIVER);
+
     private final int id;
 
     ApiKey(int id) {
@@ -110,6 +141,16 @@ public enum ApiKey {
     /** Whether a node passes the request on to another one, which may be newer and know more of its fields. */
     public boolean isPassedOn() {
         return PASSED_ON.contains(this);
+    }
+
+    /** Whether only the cluster's nodes may send it. */
+    public boolean isBetweenNodes() {
+        return BETWEEN_NODES.contains(this);
+    }
+
+    /** Whether the leader of the partition in the request's {@code topic_uid} and {@code partition} serves it. */
+    public boolean isForPartitionLeader() {
+        return FOR_PARTITION_LEADER.contains(this);
     }
 
     /** The api with that number, or null when this build does not know it. */

@@ -1,0 +1,239 @@
+package io.raftmq.broker;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.cluster.ImageWaits;
+import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.NodeAddresses;
+import io.raftmq.broker.cluster.NodeAgent;
+import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.identity.DataDirectory;
+import io.raftmq.broker.identity.IdentityException;
+import io.raftmq.broker.net.NodeLogin;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.net.PortTls;
+import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.partition.HeldLimits;
+import io.raftmq.broker.partition.PartitionLimits;
+import io.raftmq.broker.quota.Quotas;
+import io.raftmq.broker.request.ApiTable;
+import io.raftmq.broker.request.Dispatcher;
+import io.raftmq.broker.request.Handlers;
+import io.raftmq.broker.request.NodeServices;
+import io.raftmq.broker.routing.ForwardHandler;
+import io.raftmq.broker.routing.RoutedApi;
+import io.raftmq.broker.runtime.BrokerCounters;
+import io.raftmq.broker.runtime.DiskWatch;
+import io.raftmq.broker.runtime.EntryReader;
+import io.raftmq.broker.runtime.FileSystemSpace;
+import io.raftmq.broker.runtime.PartitionHost;
+import io.raftmq.broker.runtime.PartitionLoops;
+import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Quarantine;
+import io.raftmq.broker.runtime.RuntimeServices;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.RegisterNodeRequest;
+import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.EventLoops;
+import io.raftmq.store.FaultHandler;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.RaftStore;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/** Builds a node's parts in phases, and registers each with the closing order. */
+final class NodeAssembly {
+    private static final int READERS = 2;
+
+    private final BrokerConfig config;
+    private final DataDirectory directory;
+    private final ClosingOrder closing;
+
+    /** The client port and the links to other nodes. They exist before the node has joined a cluster. */
+    record Network(
+            NodeAddresses addresses,
+            EventLoops loops,
+            Access access,
+            PortTls tls,
+            PeerLinks links,
+            ApiTable unready,
+            Dispatcher dispatcher,
+            WireServer server) {}
+
+    /** The store and this node's replica of the metadata group. */
+    record Storage(
+            PeerAddress self,
+            RaftStore store,
+            ScheduledExecutorService timer,
+            MetadataService meta,
+            MetaGateway metaForwarder) {}
+
+    /** The hosted partitions, not started yet. */
+    record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
+
+    NodeAssembly(BrokerConfig config, DataDirectory directory, ClosingOrder closing) {
+        this.config = config;
+        this.directory = directory;
+        this.closing = closing;
+    }
+
+    Network openNetwork() throws IOException {
+        NodeAddresses addresses = closing.add(new NodeAddresses(config));
+        EventLoops loops = closing.add(new EventLoops("loop", config.loops()));
+        Access access = Access.of(config.access());
+        NodeLogin login = new NodeLogin(access.key(), access.mode() == Access.Mode.REQUIRE);
+        PortTls tls = closing.add(PortTls.of(config.clientTls()));
+        PeerLinks links = closing.add(new PeerLinks(config.nodeId(), tls, loops, login));
+        ApiTable unready = Handlers.whileStarting(config, directory::identity, access);
+        Dispatcher dispatcher = new Dispatcher(unready, addresses::contains, access);
+        WireServer server = closing.add(
+                new WireServer(config.listenHost(), config.clientPort(), config.net(), tls, loops, dispatcher));
+        return new Network(addresses, loops, access, tls, links, unready, dispatcher, server);
+    }
+
+    Storage openStorage(Network network, FaultHandler faults) throws IdentityException, IOException {
+        PeerAddress self = new PeerAddress(
+                config.advertisedHost(), config.raftPort(), directory.identity().incarnation());
+        RaftStore store = closing.add(RaftStore.open(
+                Startup.storeOptions(config, directory.openStore(), directory.identity(), self),
+                network.loops(),
+                faults));
+        // Closed after the metadata service, whose listeners use it.
+        ScheduledExecutorService timer = closing.add(
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-timer", true)),
+                ScheduledExecutorService::shutdownNow);
+        MetadataService meta = closing.add(MetadataService.start(
+                store::start,
+                Startup.metadataOptions(config, directory.identity()),
+                () -> System.nanoTime() / 1_000_000,
+                faults));
+        Startup.refuseNewAddress(directory.identity(), self, meta.image());
+        MetaGateway metaForwarder = new MetaGateway(
+                meta, network.links(), config.initialNodes(), config.limits().requestTimeout(), timer);
+        return new Storage(self, store, timer, meta, metaForwarder);
+    }
+
+    Hosting hostPartitions(
+            Network network, Storage storage, RegisterNodeRequest registration, Consumer<String> stopNode) {
+        RaftStore store = storage.store();
+        MetadataService meta = storage.meta();
+        BrokerCounters counters = new BrokerCounters();
+        DiskWatch disk = new DiskWatch(
+                new FileSystemSpace(config.dataDir()), config.storage(), store::stats, network.server()::requestBytes);
+        disk.look();
+        Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
+        NodeAgent agent = closing.add(
+                new NodeAgent(
+                        registration,
+                        storage.self().incarnation(),
+                        storage.metaForwarder(),
+                        storage.timer(),
+                        disk::usedPercent,
+                        () -> meta.image().index(),
+                        quarantine::damaged,
+                        stopNode),
+                NodeAgent::close);
+        Partitions partitions = new Partitions();
+        PartitionHost host = closing.add(new PartitionHost(
+                store,
+                storage.self(),
+                config.nodeId(),
+                runtimeServices(network, storage, counters),
+                partitions,
+                new PartitionReports(config.nodeId(), agent::epoch, storage.metaForwarder(), storage.timer()),
+                disk,
+                quarantine,
+                meta::image,
+                agent::epoch));
+        ImageWaits images = new ImageWaits(meta::image);
+        meta.onChange(image -> {
+            host.metadataChanged();
+            images.update(image);
+            network.addresses().update(image);
+        });
+        Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
+        return new Hosting(
+                agent,
+                new NodeServices(
+                        config,
+                        meta,
+                        storage.metaForwarder(),
+                        images,
+                        network.links(),
+                        partitions,
+                        quarantine,
+                        store.scrubber(),
+                        counters,
+                        quotas,
+                        disk::admits,
+                        System::nanoTime),
+                new NodeView(
+                        config,
+                        network.server(),
+                        store,
+                        meta,
+                        partitions,
+                        host,
+                        counters,
+                        quotas,
+                        network.access(),
+                        disk,
+                        agent::epoch));
+    }
+
+    private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
+        MetadataService meta = storage.meta();
+        PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
+        EntryReader reader = closing.add(new EntryReader(READERS, counters));
+        return new RuntimeServices(
+                config.limits(),
+                PartitionLimits.DEFAULT.with(
+                        HeldLimits.DEFAULT.carryingFrom(config.limits().carryFromBytes())),
+                partitionLoops,
+                reader,
+                counters,
+                Startup.endpoints(meta::image),
+                storage.store()::medianClockMillis,
+                System::nanoTime,
+                group -> meta.image().settingsOf(group));
+    }
+
+    /** Starts the replicas and the background checks, and serves requests from then on. */
+    BrokerApi serve(Network network, Storage storage, Hosting hosting) {
+        RaftStore store = storage.store();
+        Access access = network.access();
+        Dispatcher dispatcher = network.dispatcher();
+        Partitions partitions = hosting.services().partitions();
+        hosting.view().host().start();
+        hosting.agent().start();
+        if (config.limits().stateCheckInterval().toMillis() > 0) {
+            store.stateChecks().start(config.limits().stateCheckInterval());
+        }
+        access.serve(storage.meta());
+        if (config.storage().scrubInterval().toMillis() > 0) {
+            store.scrubber()
+                    .schedule(config.storage().scrubInterval(), config.storage().scrubRate());
+        }
+        dispatcher.serve(Handlers.serving(
+                hosting.services(),
+                directory::identity,
+                access,
+                Map.of(ApiKey.FORWARD, new ForwardHandler(dispatcher, access))));
+        closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
+        closing.add(Handover.of(config, store, partitions), Handover::handOver);
+        return new RoutedApi(
+                config.nodeId(),
+                dispatcher,
+                network.links(),
+                access,
+                network.server().memory(),
+                storage.meta()::image,
+                partitions::leaderHeard);
+    }
+}

@@ -1,0 +1,142 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.User;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.InquireRequest;
+import io.raftmq.client.wire.proto.InquireResponse;
+import io.raftmq.client.wire.proto.ProduceRequest;
+import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.scram.ClusterKey;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The routed call that front ends use, on three nodes that require authentication. */
+@Tag("cluster")
+class BrokerApiTest {
+    private static final int LARGE = 300_000;
+
+    private final EventExecutor loop = new DefaultEventExecutor();
+
+    @TempDir
+    Path dir;
+
+    private TestCluster cluster;
+    private long uid;
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void anyNodeReachesTheLeaderWithTheCallersPermissions() throws Exception {
+        start();
+        for (int node = 1; node <= 3; node++) {
+            assertThat(call(node, "writer", produce(node - 1)).header().getBaseOffset())
+                    .isEqualTo(node - 1);
+            Response<FetchResponse> fetched = call(node, "reader", fetch(node - 1));
+            assertThat(fetched.payload()).isEqualTo(produce(node - 1).payload());
+            assertRefused(node, "reader", produce(node), ErrorCode.FORBIDDEN);
+            assertRefused(node, "writer", fetch(0), ErrorCode.FORBIDDEN);
+            assertRefused(node, null, fetch(0), ErrorCode.UNAUTHENTICATED);
+            assertRefused(
+                    node,
+                    "writer",
+                    Request.of(ApiKey.INQUIRE, InquireRequest.getDefaultInstance(), InquireResponse.parser()),
+                    ErrorCode.FORBIDDEN);
+        }
+
+        int leader = cluster.node(1).api().leaderOf(uid, 0);
+        int other = leader % 3 + 1;
+        cluster.stop(leader);
+        assertThat(call(other, "writer", produce(3)).header().getBaseOffset()).isEqualTo(3);
+        Nodes.await(
+                "request memory is released",
+                () -> cluster.node(other).view().server().requestBytes() == 0);
+    }
+
+    private void start() throws Exception {
+        Path key = Files.writeString(dir.resolve("key"), "the-key-of-this-test-cluster-0123456789\n");
+        Files.setPosixFilePermissions(key, java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
+        cluster = new TestCluster(dir, 3, Map.of("access", "require", "access.key-file", key.toString()));
+        ClientOptions options = ClientOptions.builder(
+                        "127.0.0.1:" + cluster.node(1).clientPort())
+                .credentials(ClusterKey.USER, ClusterKey.read(key).get(0))
+                .build();
+        try (RaftMqClient root = RaftMqClient.connect(options)) {
+            char[] password = "correct horse".toCharArray();
+            List<String> orders = List.of("orders");
+            root.admin().createTopic("orders", 1, TopicSettings.defaults());
+            root.admin().createUser(new User("writer", false, new User.Grants(orders, List.of(), List.of())), password);
+            root.admin().createUser(new User("reader", false, new User.Grants(List.of(), orders, List.of())), password);
+        }
+        for (int node = 1; node <= 3; node++) {
+            BrokerApi api = cluster.node(node).api();
+            Nodes.await("the users are known", () -> api.image().users().get("reader") != null);
+            uid = api.image().topic("orders").orElseThrow().uid();
+        }
+    }
+
+    private Request<ProduceResponse> produce(int sequence) {
+        return Request.of(
+                        ApiKey.PRODUCE,
+                        ProduceRequest.newBuilder().setTopicUid(uid).build(),
+                        ProduceResponse.parser())
+                .withPayload(ByteBuffer.wrap(WireProbe.batch(77, sequence, new byte[LARGE])))
+                .withTimeout(Duration.ofSeconds(60))
+                .asRepeatable();
+    }
+
+    private Request<FetchResponse> fetch(long offset) {
+        FetchRequest header =
+                FetchRequest.newBuilder().setTopicUid(uid).setOffset(offset).build();
+        return Request.of(ApiKey.FETCH, header, FetchResponse.parser())
+                .withTimeout(Duration.ofSeconds(60))
+                .asRepeatable();
+    }
+
+    private <T> Response<T> call(int node, String user, Request<T> request) throws Exception {
+        BrokerApi api = cluster.node(node).api();
+        Principal who = user == null
+                ? null
+                : new Principal(user, api.image().users().get(user).verifier());
+        LocalCaller caller = new LocalCaller(loop, InetAddress.getLoopbackAddress(), () -> true, who);
+        return loop.submit(() -> api.call(caller, request)).get().get();
+    }
+
+    private void assertRefused(int node, String user, Request<?> request, ErrorCode code) {
+        assertThatThrownBy(() -> call(node, user, request))
+                .cause()
+                .isInstanceOfSatisfying(
+                        CallFailedException.class,
+                        failed -> assertThat(failed.code()).isEqualTo(code));
+    }
+}
