@@ -3,7 +3,7 @@ package io.raftmq.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.store.commitlog.CommitLogOptions;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.admin;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftmq.broker.runtime.ClaimCounters;
+import io.raftmq.broker.metrics.ClaimCounters;
 
 /** The metrics of claims. */
 final class ClaimMetrics {

@@ -1,7 +1,7 @@
 package io.raftmq.broker.admin;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftmq.broker.runtime.FilterCounters;
+import io.raftmq.broker.metrics.FilterCounters;
 
 /** What filters have done, for scrapers. */
 final class FilterMetrics {

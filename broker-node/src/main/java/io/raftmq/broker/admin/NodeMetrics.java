@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.raftmq.broker.group.LaneCounts;
+import io.raftmq.broker.partition.model.group.LaneCounts;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 

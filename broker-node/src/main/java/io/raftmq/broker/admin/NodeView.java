@@ -2,11 +2,11 @@ package io.raftmq.broker.admin;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.host.DiskWatch;
+import io.raftmq.broker.host.PartitionHost;
+import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.quota.Quotas;
-import io.raftmq.broker.runtime.BrokerCounters;
-import io.raftmq.broker.runtime.DiskWatch;
-import io.raftmq.broker.runtime.PartitionHost;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.meta.runtime.MetadataService;

@@ -2,7 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftmq.broker.runtime.RetryCounters;
+import io.raftmq.broker.metrics.RetryCounters;
 
 /** The metrics of failed messages and dead letters. */
 final class RetryMetrics {

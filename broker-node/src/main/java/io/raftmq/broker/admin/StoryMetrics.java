@@ -1,7 +1,7 @@
 package io.raftmq.broker.admin;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftmq.broker.runtime.StoryCounters;
+import io.raftmq.broker.metrics.StoryCounters;
 
 /** The metrics of traced and redelivered messages. */
 final class StoryMetrics {

@@ -2,7 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftmq.broker.runtime.TransactionCounters;
+import io.raftmq.broker.metrics.TransactionCounters;
 
 /** The metrics of transactions. */
 final class TransactionMetrics {

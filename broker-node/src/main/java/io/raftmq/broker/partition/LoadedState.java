@@ -1,5 +1,14 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.query.DeadLetterQueues;
+import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.query.MessagePlaces;
+import io.raftmq.broker.partition.query.StoredMessages;
+import io.raftmq.broker.partition.query.WaitingMessages;
+import io.raftmq.broker.partition.state.Checkpoints;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.QueueIndex;
+import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.store.StateReader;
 
 /** A partition's state as it was read, and all that reads on in it; replaced whole when a snapshot was installed. */

@@ -1,6 +1,23 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.PartitionState.At;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.decide.Pipeline;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.query.DeadLetterQueues;
+import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.query.MessageStories;
+import io.raftmq.broker.partition.query.ProducerProgress;
+import io.raftmq.broker.partition.query.StoredMessages;
+import io.raftmq.broker.partition.query.WaitingMessages;
+import io.raftmq.broker.partition.state.PartitionHead;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.PartitionState.At;
+import io.raftmq.broker.partition.state.Producers;
+import io.raftmq.broker.partition.state.StatePersister;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StateReader;

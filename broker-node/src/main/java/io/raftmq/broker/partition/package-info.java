@@ -1,5 +1,5 @@
 /**
- * A partition's replicated state machine. {@link io.raftmq.broker.partition.PartitionLeader} decides requests into
+ * A partition's replicated state machine. {@link io.raftmq.broker.partition.decide.PartitionLeader} decides requests into
  * records; {@link io.raftmq.broker.partition.PartitionMachine} replays records, on every replica alike, and is the only
  * thing that changes state. What is asked of the applied state, its {@code StoredMessages}, {@code WaitingMessages},
  * {@code GroupStandings}, {@code DeadLetterQueues} and {@code MessageStories} answer.

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import java.util.EnumMap;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.access.Session;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;

@@ -5,6 +5,8 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.net.RequestHandler;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;

@@ -8,6 +8,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.request.ApiRules.Rule;
 import io.raftmq.broker.request.ApiRules.Who;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetadataImage;

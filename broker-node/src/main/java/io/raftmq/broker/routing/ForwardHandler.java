@@ -5,7 +5,7 @@ import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.net.RequestHandler;
-import io.raftmq.broker.request.ApiHandler;
+import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ForwardRequest;

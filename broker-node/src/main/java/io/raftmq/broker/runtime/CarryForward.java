@@ -1,10 +1,12 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.held.Body;
-import io.raftmq.broker.partition.CarryPlan;
-import io.raftmq.broker.partition.Decision;
-import io.raftmq.broker.partition.Outcome;
-import io.raftmq.broker.partition.ProposedEntry;
+import io.raftmq.broker.metrics.TimerCounters;
+import io.raftmq.broker.partition.decide.CarryPlan;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.read.EntryReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

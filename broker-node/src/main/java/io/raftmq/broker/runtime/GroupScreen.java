@@ -2,7 +2,8 @@ package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Screen;
-import io.raftmq.broker.partition.QueueEntry;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import java.util.BitSet;

@@ -5,16 +5,21 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.partition.DeadLetterNames;
-import io.raftmq.broker.partition.Decision;
-import io.raftmq.broker.partition.FiredTimers;
-import io.raftmq.broker.partition.Outcome;
-import io.raftmq.broker.partition.PartitionLeader;
+import io.raftmq.broker.metrics.FilterCounters;
+import io.raftmq.broker.metrics.TimerCounters;
+import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.Portion;
-import io.raftmq.broker.partition.QueueEntry;
-import io.raftmq.broker.partition.Retention;
-import io.raftmq.broker.partition.Trimmed;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.FiredTimers;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.result.Portion;
+import io.raftmq.broker.partition.result.Trimmed;
+import io.raftmq.broker.read.Parcel;
+import io.raftmq.broker.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.RaftGroup;
@@ -154,7 +159,7 @@ public final class LeaderContext {
      * Forgets the groups that the image says were deleted, and of {@code gone} those that have no subscription version by
      * which the image could tell: queue-bound groups only commit offsets.
      */
-    void forgetDeletedGroups(MetadataImage image, Set<String> gone, Runnable refused) {
+    public void forgetDeletedGroups(MetadataImage image, Set<String> gone, Runnable refused) {
         for (String name : machine.groups().names()) {
             if (isGone(name, image, gone)) {
                 Decision<Boolean> decision = leader().decideDeleteGroup(name, nowMs());
@@ -183,7 +188,7 @@ public final class LeaderContext {
         return rid;
     }
 
-    boolean isRidOfDeleted(String name, MetadataImage image) {
+    public boolean isRidOfDeleted(String name, MetadataImage image) {
         return leader().subscriptionVersion(name) < 0
                 || !isGone(name, image, Set.of())
                 || (leader().decideDeleteGroup(name, nowMs()) instanceof Decision.Await<Boolean> later

@@ -2,8 +2,8 @@ package io.raftmq.broker.runtime;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.ProposedEntry;
-import io.raftmq.broker.partition.Retention;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;

@@ -3,8 +3,9 @@ package io.raftmq.broker.runtime;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
-import io.raftmq.broker.group.LaneCounts;
-import io.raftmq.broker.partition.Retention;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.LeaderHeard;
 import io.raftmq.store.CommittedEntry;
@@ -74,7 +75,7 @@ public final class PartitionRuntime implements GroupListener {
     }
 
     /** Where the replica's state is owned, and its group's steps are to run. */
-    EventExecutor loop() {
+    public EventExecutor loop() {
         return replica.loop();
     }
 

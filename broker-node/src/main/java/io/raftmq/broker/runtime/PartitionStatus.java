@@ -1,6 +1,6 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.partition.WaitingMessages;
+import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.store.SpareEntries;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -52,7 +52,7 @@ public final class PartitionStatus {
     }
 
     /** What the log could let go of if the disk ran short, as of the last look at its retention or the last trim. */
-    SpareEntries spareEntries() {
+    public SpareEntries spareEntries() {
         return spareEntries;
     }
 

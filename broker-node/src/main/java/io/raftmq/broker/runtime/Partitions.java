@@ -26,11 +26,11 @@ public final class Partitions {
         return partition == null ? null : partition.leaderHeard();
     }
 
-    void put(PartitionRuntime partition) {
+    public void put(PartitionRuntime partition) {
         hosted.put(partition.id(), partition);
     }
 
-    void remove(GroupId id) {
+    public void remove(GroupId id) {
         hosted.remove(id);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.partition.PartitionLeader;
-import io.raftmq.broker.partition.ProposedEntry;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.RaftGroup;
 

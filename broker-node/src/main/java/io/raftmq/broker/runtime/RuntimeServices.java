@@ -1,7 +1,9 @@
 package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.partition.PartitionLimits;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.read.EntryReader;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.PeerAddress;

@@ -2,7 +2,16 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.held.Body;
+import io.raftmq.broker.partition.decide.CarryPlan;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.HeldLimits;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.result.Cancelled;
+import io.raftmq.broker.partition.result.Produced;
+import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.client.wire.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,7 +2,10 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.claim.ClaimRules.Verdict;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;

@@ -2,8 +2,13 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.claim.ClaimRules.Verdict;
-import io.raftmq.broker.claim.KeyClaim;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.model.KeyLimits;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
+import io.raftmq.broker.partition.model.claim.KeyClaim;
+import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimRequest;

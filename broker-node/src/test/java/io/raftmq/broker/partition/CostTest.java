@@ -2,8 +2,9 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.group.LeaseId;
-import io.raftmq.broker.partition.Received.LeasedRun;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.group.LeaseId;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.proto.AckRequest;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,12 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.model.KeyLimits;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.List;
 import java.util.stream.IntStream;

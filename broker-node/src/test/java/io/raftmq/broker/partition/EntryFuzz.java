@@ -1,7 +1,12 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.group.CommittedOffset;
-import io.raftmq.broker.group.OffsetRange;
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.format.RecordCodec;
+import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.OffsetRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 

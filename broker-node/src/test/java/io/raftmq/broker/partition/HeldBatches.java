@@ -3,6 +3,7 @@ package io.raftmq.broker.partition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;

@@ -2,9 +2,14 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.group.LaneCounts;
-import io.raftmq.broker.group.SharedProgress;
-import io.raftmq.broker.partition.Received.LeasedRun;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.group.LaneCounts;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.MessageTraits;

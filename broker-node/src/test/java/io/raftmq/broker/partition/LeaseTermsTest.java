@@ -2,8 +2,9 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.deadletter.DeadLetter;
-import io.raftmq.broker.partition.Received.LeasedRun;
+import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.WhenExhausted;

@@ -2,7 +2,14 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.group.ConsumerGroup;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.format.StateValues;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.client.wire.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

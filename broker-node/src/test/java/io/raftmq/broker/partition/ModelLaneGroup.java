@@ -2,7 +2,8 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.Received.LeasedRun;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.MessageTraits;
 import java.util.HashMap;
 import java.util.HashSet;

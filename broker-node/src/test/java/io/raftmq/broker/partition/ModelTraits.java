@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.client.wire.MessageTraits;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,11 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.group.CommittedOffset;
-import io.raftmq.broker.group.SharedProgress;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.result.Received;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;

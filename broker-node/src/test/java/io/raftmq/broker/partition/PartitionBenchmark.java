@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.QueueEntry;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -6,16 +6,23 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.raftmq.broker.broadcast.MemberOffset;
-import io.raftmq.broker.deadletter.DeadLetter;
-import io.raftmq.broker.deadletter.DeadReason;
-import io.raftmq.broker.group.CommittedOffset;
-import io.raftmq.broker.group.SharedProgress;
-import io.raftmq.broker.held.Body;
-import io.raftmq.broker.story.RedeliveryId;
-import io.raftmq.broker.transaction.CheckSchedule;
-import io.raftmq.broker.transaction.OpenTransaction;
-import io.raftmq.broker.transaction.TransactionLimits;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.deadletter.DeadReason;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.model.transaction.CheckSchedule;
+import io.raftmq.broker.partition.model.transaction.OpenTransaction;
+import io.raftmq.broker.partition.model.transaction.TransactionLimits;
+import io.raftmq.broker.partition.query.PendingTimer;
+import io.raftmq.broker.partition.query.ProducerProgress;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.state.Checkpoints;
+import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.MessageRecord;
@@ -42,7 +49,7 @@ import java.util.TreeMap;
  * leader may decide differently, but a later replica must replay the same log to the same bytes.
  */
 public final class PartitionStateSamples {
-    /** The first byte of each kind of key; see {@link StateKeys}. */
+    /** The first byte of each kind of key; see {@link io.raftmq.broker.partition.format.StateKeys}. */
     private static final String KINDS =
             "01 02 03 04 05 06 10 11 12 13 14 15 18 19 1a 20 21 28 29 2a 2b 30 31 38 39 3a 3b 3c 3d 40 41 42 43 44 45 46 47";
 

@@ -3,6 +3,15 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.BatchRefusedException;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.ProducerState;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,10 +1,16 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.deadletter.DeadLetter;
-import io.raftmq.broker.held.Body;
-import io.raftmq.broker.partition.Received.LeasedRun;
-import io.raftmq.broker.story.RedeliveryId;
-import io.raftmq.broker.transaction.TransactionLimits;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.model.transaction.TransactionLimits;
+import io.raftmq.broker.partition.result.Produced;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckRun;

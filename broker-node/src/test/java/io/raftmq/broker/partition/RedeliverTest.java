@@ -3,8 +3,12 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.Received.LeasedRun;
-import io.raftmq.broker.story.RedeliveryId;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.query.Place;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;

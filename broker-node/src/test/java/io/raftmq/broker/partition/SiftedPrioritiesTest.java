@@ -3,8 +3,10 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.filter.Screen;
-import io.raftmq.broker.group.SharedProgress;
-import io.raftmq.broker.partition.Received.LeasedRun;
+import io.raftmq.broker.partition.decide.Sifting;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.MessageTraits;
 import java.util.ArrayList;
 import java.util.BitSet;

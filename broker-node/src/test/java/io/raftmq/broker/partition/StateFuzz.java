@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.result.Received;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -3,6 +3,9 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.RandomPartitionLog.Entry;
+import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.format.RecordType;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.StateBatch;
 import io.raftmq.store.StateReader;

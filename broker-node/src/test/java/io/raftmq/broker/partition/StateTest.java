@@ -3,7 +3,12 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.group.CommittedOffset;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.StateValues;
+import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import java.nio.ByteBuffer;

@@ -3,11 +3,15 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.deadletter.DeadReason;
-import io.raftmq.broker.partition.Received.LeasedRun;
-import io.raftmq.broker.story.Event;
-import io.raftmq.broker.story.EventKind;
-import io.raftmq.broker.story.LastFailure;
+import io.raftmq.broker.partition.format.StoryLayout;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.deadletter.DeadReason;
+import io.raftmq.broker.partition.model.story.Event;
+import io.raftmq.broker.partition.model.story.EventKind;
+import io.raftmq.broker.partition.model.story.LastFailure;
+import io.raftmq.broker.partition.query.GroupStory;
+import io.raftmq.broker.partition.query.Place;
+import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import java.util.List;
@@ -154,7 +158,8 @@ class StoryTest {
     @Test
     void eventsAreBoundedAndFoundInOrderOverTheirGenerations() {
         TestState state = new TestState();
-        io.raftmq.broker.group.ConsumerGroup group = new io.raftmq.broker.group.ConsumerGroup(3, GROUP, 0);
+        io.raftmq.broker.partition.model.group.ConsumerGroup group =
+                new io.raftmq.broker.partition.model.group.ConsumerGroup(3, GROUP, 0);
         int told = 3 * StoryLayout.GENERATION - 10;
         for (int number = 0; number < told; number++) {
             TestState.Batch batch = state.batch();

@@ -3,6 +3,7 @@ package io.raftmq.broker.partition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.MessageRecord;
@@ -15,17 +16,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Builds batches as a producer does. */
-final class TestBatches {
+public final class TestBatches {
     /** The attributes of a batch of half messages. */
     private static final int HALF = 4;
 
     private TestBatches() {}
 
-    static CheckedBatch of(long producer, int epoch, long sequence, int count) {
+    public static CheckedBatch of(long producer, int epoch, long sequence, int count) {
         return CheckedBatch.check(bytes(producer, epoch, sequence, count, 10 * count), 1 << 20);
     }
 
-    static CheckedBatch plain(int count) {
+    public static CheckedBatch plain(int count) {
         return of(BatchHeader.NO_PRODUCER, 0, 0, count);
     }
 
@@ -34,7 +35,7 @@ final class TestBatches {
     }
 
     /** One message for each of the traits. */
-    static CheckedBatch with(List<MessageTraits> messages) {
+    public static CheckedBatch with(List<MessageTraits> messages) {
         byte[] traits = BatchTraits.of(messages).encode();
         ByteBuffer plain = bytes(BatchHeader.NO_PRODUCER, 0, 0, messages.size(), 10 * messages.size());
         if (traits.length == 0) {
@@ -47,15 +48,15 @@ final class TestBatches {
         return CheckedBatch.check(checked(batch), 1 << 20);
     }
 
-    static MessageTraits lane(long lane) {
+    public static MessageTraits lane(long lane) {
         return new MessageTraits(MessageRecord.UNSET, lane, 0, MessageRecord.UNSET, 0, 0);
     }
 
-    static MessageTraits priority(int priority) {
+    public static MessageTraits priority(int priority) {
         return new MessageTraits(MessageRecord.UNSET, 0, priority, MessageRecord.UNSET, 0, 0);
     }
 
-    static MessageTraits ttl(long ttlMs) {
+    public static MessageTraits ttl(long ttlMs) {
         return new MessageTraits(MessageRecord.UNSET, 0, 0, ttlMs, 0, 0);
     }
 
@@ -64,7 +65,7 @@ final class TestBatches {
     }
 
     /** Half messages of no producer. */
-    static CheckedBatch half(int count) {
+    public static CheckedBatch half(int count) {
         return half(count, 10 * count);
     }
 
@@ -103,21 +104,22 @@ final class TestBatches {
     }
 
     /** Messages with dedupe keys; a null one has none. */
-    static CheckedBatch keyed(long producer, long sequence, @Nullable String... keys) {
+    public static CheckedBatch keyed(long producer, long sequence, @Nullable String... keys) {
         return keyed(producer, sequence, 0, MessageRecord.UNSET, keys);
     }
 
     /** A timed message with a key, of no producer. */
-    static CheckedBatch keyedTimed(long dueMs, String... keys) {
+    public static CheckedBatch keyedTimed(long dueMs, String... keys) {
         return keyed(BatchHeader.NO_PRODUCER, 0, 0, dueMs, keys);
     }
 
     /** A half message with a key, of no producer. */
-    static CheckedBatch keyedHalf(String... keys) {
+    public static CheckedBatch keyedHalf(String... keys) {
         return keyed(BatchHeader.NO_PRODUCER, 0, MessageRecord.HALF, MessageRecord.UNSET, keys);
     }
 
-    static CheckedBatch keyed(long producer, long sequence, int attributes, long dueMs, @Nullable String... keys) {
+    public static CheckedBatch keyed(
+            long producer, long sequence, int attributes, long dueMs, @Nullable String... keys) {
         RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT, 256);
         for (String key : keys) {
             builder.append(new MessageRecord(

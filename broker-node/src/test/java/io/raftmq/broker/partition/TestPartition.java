@@ -2,6 +2,13 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.result.Received;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckRun;
@@ -20,16 +27,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One replica that leads, with a Raft log of its own that commits when told to. */
-final class TestPartition {
-    static final String GROUP = "billing";
+public final class TestPartition {
+    public static final String GROUP = "billing";
 
-    final TestState state = new TestState();
-    final Map<Long, ByteBuffer> log = new HashMap<>();
-    PartitionMachine machine;
-    PartitionLeader leader;
-    long term = 1;
-    long index;
-    long now = 1_000_000;
+    public final TestState state = new TestState();
+    public final Map<Long, ByteBuffer> log = new HashMap<>();
+    public PartitionMachine machine;
+    public PartitionLeader leader;
+    public long term = 1;
+    public long index;
+    public long now = 1_000_000;
     /** Of every group: a message whose lease ran out comes again at once. */
     GroupSettings settings = new GroupSettings(
             new RetryPolicy.Ladder(List.of(0L)),
@@ -39,18 +46,18 @@ final class TestPartition {
             3_600_000,
             ExpiredTo.EXPIRED_NOWHERE);
 
-    TestPartition() {
+    public TestPartition() {
         this(PartitionLimits.DEFAULT);
     }
 
-    TestPartition(PartitionLimits limits) {
+    public TestPartition(PartitionLimits limits) {
         machine = new PartitionMachine(limits, group -> settings);
         machine.load(state);
         leader = machine.startLeading(term);
     }
 
     /** Takes all entries decided so far, as a runtime would to propose them. */
-    List<ProposedEntry> poll() {
+    public List<ProposedEntry> poll() {
         List<ProposedEntry> entries = new ArrayList<>();
         for (ProposedEntry entry = leader.pollEntry(); entry != null; entry = leader.pollEntry()) {
             entries.add(entry);
@@ -58,7 +65,7 @@ final class TestPartition {
         return entries;
     }
 
-    boolean commit(ByteBuffer payload, long entryTerm) {
+    public boolean commit(ByteBuffer payload, long entryTerm) {
         TestState.Batch batch = state.batch();
         log.put(++index, payload);
         boolean effective = machine.replay(index, entryTerm, payload, batch);
@@ -68,14 +75,14 @@ final class TestPartition {
     }
 
     /** Proposes and commits everything decided so far. */
-    void commitAll() {
+    public void commitAll() {
         for (ProposedEntry entry : poll()) {
             assertThat(commit(entry.payload(), term)).isTrue();
         }
     }
 
     /** The answer, once its entry was committed. */
-    <A> A committed(Decision<A> decision) {
+    public <A> A committed(Decision<A> decision) {
         if (decision instanceof Decision.Await<A> await) {
             commitAll();
             assertThat(await.entry().outcome()).isEqualTo(Outcome.APPLIED);
@@ -85,42 +92,42 @@ final class TestPartition {
     }
 
     /** The answer, which must not have to wait. */
-    <A> A now(Decision<A> decision) {
+    public <A> A now(Decision<A> decision) {
         assertThat(decision).isInstanceOf(Decision.Done.class);
         A answer = ((Decision.Done<A>) decision).answer();
         commitAll();
         return answer;
     }
 
-    <A> Decision.Await<A> waiting(Decision<A> decision) {
+    public <A> Decision.Await<A> waiting(Decision<A> decision) {
         assertThat(decision).isInstanceOf(Decision.Await.class);
         return (Decision.Await<A>) decision;
     }
 
-    void refused(Decision<?> decision, ErrorCode code) {
+    public void refused(Decision<?> decision, ErrorCode code) {
         assertThat(decision).isInstanceOf(Decision.Refused.class);
         Decision.Refused<?> refused = (Decision.Refused<?>) decision;
         assertThat(refused.code()).as(refused.message()).isEqualTo(code);
     }
 
     /** This node loses leadership with all that is in flight, and wins it again. */
-    void leaderChange() {
+    public void leaderChange() {
         machine.stopLeading();
         machine.tellSettled();
         leader = machine.startLeading(++term);
     }
 
     /** Forgets everything in memory. */
-    void reload() {
+    public void reload() {
         machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> settings);
         machine.load(state);
     }
 
-    long produce(int count) {
+    public long produce(int count) {
         return committed(leader.decideProduce(TestBatches.plain(count), now)).baseOffset();
     }
 
-    ReceiveRequest.Builder receiveRequest(int messages) {
+    public ReceiveRequest.Builder receiveRequest(int messages) {
         return ReceiveRequest.newBuilder()
                 .setGroup(GROUP)
                 .setMaxMessages(messages)
@@ -129,18 +136,18 @@ final class TestPartition {
                 .setStart(StartFrom.START_EARLIEST);
     }
 
-    Received receive(int messages) {
+    public Received receive(int messages) {
         return committed(leader.decideReceive(receiveRequest(messages).build(), now));
     }
 
-    AckRequest ackRequest(long first, int count, long leaseId) {
+    public AckRequest ackRequest(long first, int count, long leaseId) {
         return AckRequest.newBuilder()
                 .setGroup(GROUP)
                 .addRuns(run(first, count, leaseId))
                 .build();
     }
 
-    int ack(long first, int count, long leaseId) {
+    public int ack(long first, int count, long leaseId) {
         return committed(leader.decideAck(ackRequest(first, count, leaseId), now))
                 .get(0);
     }

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A group's key-value state in memory. Like the real one, it shows a batch's changes only once that is committed. */
-final class TestState implements StateReader {
+public final class TestState implements StateReader {
     private final TreeMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
 
     /** Changes in order, applied by {@link #commit}. */
-    final class Batch implements StateWriter {
+    public final class Batch implements StateWriter {
         private final List<Runnable> changes = new ArrayList<>();
 
         @Override
@@ -35,16 +35,16 @@ final class TestState implements StateReader {
             changes.add(() -> map.subMap(from, to).clear());
         }
 
-        void commit() {
+        public void commit() {
             changes.forEach(Runnable::run);
         }
     }
 
-    Batch batch() {
+    public Batch batch() {
         return new Batch();
     }
 
-    TestState copy() {
+    public TestState copy() {
         TestState copy = new TestState();
         map.forEach((key, value) -> copy.map.put(key.clone(), value.clone()));
         return copy;
@@ -55,7 +55,7 @@ final class TestState implements StateReader {
     }
 
     /** Everything in it, for comparison. */
-    Map<String, String> dump() {
+    public Map<String, String> dump() {
         HexFormat hex = HexFormat.of();
         return map.entrySet().stream()
                 .collect(Collectors.toMap(

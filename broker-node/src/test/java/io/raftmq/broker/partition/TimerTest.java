@@ -2,7 +2,18 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.timer.DeliveryTime;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.FiredTimers;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.HeldLimits;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.timer.DeliveryTime;
+import io.raftmq.broker.partition.query.PendingTimer;
+import io.raftmq.broker.partition.result.Cancelled;
+import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyHash;
 import io.raftmq.client.wire.RecordBatch;

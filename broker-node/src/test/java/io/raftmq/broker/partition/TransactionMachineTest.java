@@ -2,9 +2,20 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.transaction.CheckSchedule;
-import io.raftmq.broker.transaction.DecidedBy;
-import io.raftmq.broker.transaction.TransactionLimits;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.TransactionTermsCheck;
+import io.raftmq.broker.partition.format.EntryFormat;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.transaction.CheckSchedule;
+import io.raftmq.broker.partition.model.transaction.DecidedBy;
+import io.raftmq.broker.partition.model.transaction.TransactionLimits;
+import io.raftmq.broker.partition.result.HalfMessage;
+import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;

@@ -3,7 +3,12 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftmq.broker.group.SharedProgress;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.store.SpareEntries;
 import java.util.Map;

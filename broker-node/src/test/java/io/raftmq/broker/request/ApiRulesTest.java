@@ -9,6 +9,7 @@ import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.request.ApiRules.Rule;
 import io.raftmq.broker.request.ApiRules.Who;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.FetchRequest;

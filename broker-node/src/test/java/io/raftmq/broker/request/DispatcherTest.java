@@ -8,6 +8,8 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;

@@ -24,28 +24,28 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A group of one replica whose commits the test makes happen, or fail, one by one. Thread-safe. */
-final class FakeGroup implements RaftGroup {
+public final class FakeGroup implements RaftGroup {
     record Proposed(ByteBuffer payload, long term, Proposal proposal) {}
 
-    static final PeerAddress SELF = new PeerAddress("127.0.0.1", 1, 0);
+    public static final PeerAddress SELF = new PeerAddress("127.0.0.1", 1, 0);
 
     private final @Nullable GroupListener listener;
     private final FakeState state = new FakeState();
     private final List<Proposed> proposed = new ArrayList<>();
     /** The changes of the membership that were begun and not ended, and their names. */
-    final Map<String, CompletableFuture<Void>> changes = new LinkedHashMap<>();
+    public final Map<String, CompletableFuture<Void>> changes = new LinkedHashMap<>();
 
     /** Payloads of entries that memory has, by their index. */
-    final Map<Long, ByteBuffer> inMemory = new HashMap<>();
+    public final Map<Long, ByteBuffer> inMemory = new HashMap<>();
 
     /** Payloads of entries that the log lends, by their index; one that is given back is gone from here. */
-    final Map<Long, ByteBuffer> lendable = new HashMap<>();
+    public final Map<Long, ByteBuffer> lendable = new HashMap<>();
 
-    Membership membership = new Membership(Set.of(SELF), Set.of());
-    boolean membershipSettled = true;
-    boolean leads = true;
+    public Membership membership = new Membership(Set.of(SELF), Set.of());
+    public boolean membershipSettled = true;
+    public boolean leads = true;
     /** What who asks whether the replica has caught up is given. */
-    CompletableFuture<Void> caughtUp = CompletableFuture.failedFuture(new NotLeaderException("planted"));
+    public CompletableFuture<Void> caughtUp = CompletableFuture.failedFuture(new NotLeaderException("planted"));
 
     private long lastIndex;
     private volatile long trimmedTo;
@@ -53,11 +53,11 @@ final class FakeGroup implements RaftGroup {
     volatile @Nullable PeerAddress successor;
 
     /** A group that nobody listens to: nothing can be committed. */
-    FakeGroup() {
+    public FakeGroup() {
         this.listener = null;
     }
 
-    FakeGroup(GroupListener listener) {
+    public FakeGroup(GroupListener listener) {
         this.listener = listener;
     }
 
@@ -66,7 +66,7 @@ final class FakeGroup implements RaftGroup {
     }
 
     /** Commits everything proposed and not settled yet. */
-    void commitAll() {
+    public void commitAll() {
         List<CommittedEntry> entries = new ArrayList<>();
         synchronized (this) {
             for (Proposed each : proposed) {

@@ -1,6 +1,6 @@
 package io.raftmq.chaos.workload;
 
-import io.raftmq.broker.group.LeaseId;
+import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.chaos.history.GroupEvent.Delivered;
 import io.raftmq.chaos.history.History;
 import io.raftmq.client.Lease;

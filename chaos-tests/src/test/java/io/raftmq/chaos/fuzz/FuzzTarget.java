@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 enum FuzzTarget {
     CLIENT_FRAMES("io.raftmq.client.wire.ClientFrameFuzz", 1_500_000),
     RECORD_BATCHES("io.raftmq.client.wire.RecordBatchFuzz", 1_000_000),
-    CHECKED_BATCHES("io.raftmq.broker.partition.CheckedBatchFuzz", 1_000_000),
+    CHECKED_BATCHES("io.raftmq.broker.partition.model.CheckedBatchFuzz", 1_000_000),
     RAFT_FRAMES("io.raftmq.store.transport.frame.RaftFrameFuzz", 1_000_000),
     LOG_DIRECTORIES("io.raftmq.store.commitlog.LogDirectoryFuzz", 20_000),
     STATE_STREAMS("io.raftmq.store.state.StateStreamFuzz", 1_000_000),

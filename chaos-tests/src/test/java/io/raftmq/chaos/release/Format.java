@@ -2,7 +2,7 @@ package io.raftmq.chaos.release;
 
 import io.raftmq.broker.identity.IdentitySamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
-import io.raftmq.broker.partition.RecordSamples;
+import io.raftmq.broker.partition.format.RecordSamples;
 import io.raftmq.client.wire.BatchSamples;
 import io.raftmq.client.wire.ClientFrameSamples;
 import io.raftmq.meta.state.MetadataSamples;

@@ -5,6 +5,7 @@ import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.support.Leaders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.cli.support.Json;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -8,6 +8,8 @@ import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

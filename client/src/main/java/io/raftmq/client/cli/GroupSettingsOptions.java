@@ -4,6 +4,7 @@ import io.raftmq.client.GroupSettings;
 import io.raftmq.client.GroupSettings.ExpiredTo;
 import io.raftmq.client.GroupSettings.WhenExhausted;
 import io.raftmq.client.RetryPolicy;
+import io.raftmq.client.cli.support.Units;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

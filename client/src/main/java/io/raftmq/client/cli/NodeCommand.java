@@ -1,6 +1,9 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.cli.support.Units;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -2,6 +2,8 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,6 +2,10 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.cli.support.Units;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.cli.support.Units;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;

@@ -4,6 +4,8 @@ import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Credentials;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TlsOptions;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

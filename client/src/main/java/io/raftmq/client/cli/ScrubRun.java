@@ -3,6 +3,8 @@ package io.raftmq.client.cli;
 import io.raftmq.client.Admin;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ScrubStatus;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

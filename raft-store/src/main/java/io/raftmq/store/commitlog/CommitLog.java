@@ -5,6 +5,18 @@ import io.raftmq.store.Durations;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.SpareEntries;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogUsage;
+import io.raftmq.store.commitlog.disk.Disk;
+import io.raftmq.store.commitlog.disk.RealDisk;
+import io.raftmq.store.commitlog.index.GroupIndex;
+import io.raftmq.store.commitlog.index.OldestSegments;
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.write.LogThreads;
+import io.raftmq.store.commitlog.write.MarkerRequest;
+import io.raftmq.store.commitlog.write.ReclaimRequest;
+import io.raftmq.store.commitlog.write.SyncRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -66,7 +78,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /** As above, on another disk, with other threads or none. */
-    static CommitLog open(
+    public static CommitLog open(
             CommitLogOptions options, Disk disk, LongSupplier salts, LogThreads threads, FaultHandler faults)
             throws IOException {
         try {
@@ -86,7 +98,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /** As {@link #group}, with what a simulation wants to see. */
-    GroupView view(GroupId id) {
+    public GroupView view(GroupId id) {
         return views.computeIfAbsent(
                 id,
                 group -> new GroupView(

@@ -3,12 +3,26 @@ package io.raftmq.store.commitlog;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.index.GroupIndex;
+import io.raftmq.store.commitlog.read.RecordReader;
+import io.raftmq.store.commitlog.segment.BatchTrailer;
+import io.raftmq.store.commitlog.segment.KindCode;
+import io.raftmq.store.commitlog.segment.RecordHeader;
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.segment.SegmentHeader;
+import io.raftmq.store.commitlog.segment.Urgency;
+import io.raftmq.store.commitlog.write.AppendRequest;
+import io.raftmq.store.commitlog.write.MarkerRequest;
+import io.raftmq.store.commitlog.write.SegmentAppender;
+import io.raftmq.store.commitlog.write.Submitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** A group's {@link GroupLog}: checks what is asked for, and hands it to the writer. */
-final class GroupView implements GroupLog {
+public final class GroupView implements GroupLog {
     private static final long MAX_REQUEST_BYTES = 4 << 20;
 
     private final GroupIndex index;
@@ -30,7 +44,7 @@ final class GroupView implements GroupLog {
         this.maxRequest = Math.min(MAX_REQUEST_BYTES, segmentBytes / 8);
     }
 
-    GroupIndex index() {
+    public GroupIndex index() {
         return index;
     }
 

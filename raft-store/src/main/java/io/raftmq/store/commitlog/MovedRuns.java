@@ -1,6 +1,10 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.index.Groups;
+import io.raftmq.store.commitlog.segment.ContentRun;
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.segment.SegmentContents;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.PriorityQueue;

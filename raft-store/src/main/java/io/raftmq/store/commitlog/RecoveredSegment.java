@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.segment.SegmentContents;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

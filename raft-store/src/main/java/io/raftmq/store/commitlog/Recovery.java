@@ -1,5 +1,17 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.disk.DiskFile;
+import io.raftmq.store.commitlog.index.GroupIndex;
+import io.raftmq.store.commitlog.index.Groups;
+import io.raftmq.store.commitlog.segment.ScanResult;
+import io.raftmq.store.commitlog.segment.ScanWindow;
+import io.raftmq.store.commitlog.segment.Sealer;
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.segment.SegmentContents;
+import io.raftmq.store.commitlog.segment.SegmentFiles;
+import io.raftmq.store.commitlog.segment.SegmentHeader;
+import io.raftmq.store.commitlog.segment.SegmentScanner;
+import io.raftmq.store.commitlog.segment.Sidecar;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

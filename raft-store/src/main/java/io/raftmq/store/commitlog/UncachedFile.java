@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.disk.Blocks;
+import io.raftmq.store.commitlog.disk.DiskFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +20,7 @@ final class UncachedFile implements DiskFile {
     private long windowStart;
 
     /**
-     * @param block {@link Disk#block}
+     * @param block {@link io.raftmq.store.commitlog.disk.Disk#block}
      * @param window from {@link Blocks#allocate}, whole blocks
      * @param bytesRead told after each read from the disk; may block to limit the rate
      */

@@ -1,6 +1,10 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.Vote;
+import io.raftmq.store.commitlog.write.Submitter;
+import io.raftmq.store.commitlog.write.VoteFile;
+import io.raftmq.store.commitlog.write.VoteRequest;
 import java.util.Set;
 
 /**

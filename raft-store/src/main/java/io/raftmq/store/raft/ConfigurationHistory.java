@@ -1,8 +1,8 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.GroupLog;
-import io.raftmq.store.commitlog.LogRecord;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.state.LocalChanges;
 import io.raftmq.store.state.StateStore;
 import java.nio.ByteBuffer;

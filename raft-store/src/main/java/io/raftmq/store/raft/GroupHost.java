@@ -17,7 +17,7 @@ import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
 import io.raftmq.store.commitlog.CommitLog;
-import io.raftmq.store.commitlog.LogUsage;
+import io.raftmq.store.commitlog.api.LogUsage;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
 import io.raftmq.store.transport.RaftTransport;

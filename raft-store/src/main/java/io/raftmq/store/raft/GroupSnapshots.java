@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.StateExport;
 import io.raftmq.store.state.StateImport;

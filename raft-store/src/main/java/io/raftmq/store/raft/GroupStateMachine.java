@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.PeerAddress;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;

@@ -4,8 +4,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.Vote;
 import io.raftmq.store.commitlog.VoteJournal;
+import io.raftmq.store.commitlog.api.Vote;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

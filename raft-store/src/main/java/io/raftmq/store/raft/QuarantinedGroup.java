@@ -8,7 +8,7 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;

@@ -37,7 +37,7 @@ public final class RaftStore implements AutoCloseable {
      * @param faults told of what the node must not survive: a failed sync, a corrupt RocksDB
      * @throws java.io.UncheckedIOException if the directory cannot be read, is in use by another process, or the Raft
      *     port cannot be bound
-     * @throws io.raftmq.store.commitlog.UnsupportedFormatException if a newer version wrote the log
+     * @throws io.raftmq.store.commitlog.api.UnsupportedFormatException if a newer version wrote the log
      * @throws io.raftmq.store.state.StateException if the state is in use, or a newer version wrote it
      * @throws IllegalStateException if the class path breaks a hook into JRaft: see {@link JraftHooks}
      */

@@ -1,6 +1,6 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 
 /**
  * Up to where the state already holds the effects of entries, as of the start or of the last snapshot that replaced it.

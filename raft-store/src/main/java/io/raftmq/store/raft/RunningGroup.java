@@ -20,7 +20,7 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.check.CheckedReplica;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;

@@ -2,7 +2,7 @@ package io.raftmq.store.raft;
 
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.CommitLog;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
 import java.util.Optional;
 

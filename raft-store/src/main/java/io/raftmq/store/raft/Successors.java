@@ -6,7 +6,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.commitlog.GroupLog;
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.transport.RaftNodeOptions;
 import java.util.Optional;
 import java.util.OptionalLong;

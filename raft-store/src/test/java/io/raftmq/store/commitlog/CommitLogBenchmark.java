@@ -1,6 +1,11 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.disk.RealDisk;
+import io.raftmq.store.commitlog.write.InlineThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

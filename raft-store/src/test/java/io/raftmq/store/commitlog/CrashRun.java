@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.write.CrashSimulation;
 import java.nio.file.Path;
 
 /** Crash simulations one after the other, each of a seed of its own and some crashes long. */

@@ -1,7 +1,7 @@
 package io.raftmq.store.commitlog;
 
 /** What simulated crashes did to a disk: a crash that found nothing to lose proves nothing. */
-final class DiskEvidence {
+public final class DiskEvidence {
     long powerCuts;
     long kills;
     long failedOperations;

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogFullException;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.api.Vote;
+import io.raftmq.store.commitlog.write.InlineThreads;
+import io.raftmq.store.commitlog.write.LogThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,15 +1,16 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.api.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Makes entries for tests. */
-final class Entries {
+public final class Entries {
     private Entries() {}
 
-    static LogRecord entry(long index, long term, byte[] payload) {
+    public static LogRecord entry(long index, long term, byte[] payload) {
         return new LogRecord(LogRecord.Kind.DATA, index, term, ByteBuffer.wrap(payload));
     }
 
@@ -18,7 +19,7 @@ final class Entries {
     }
 
     /** Entries [first, last] of one term, each of {@code size} bytes that depend on its index and term. */
-    static List<LogRecord> run(long first, long last, long term, int size) {
+    public static List<LogRecord> run(long first, long last, long term, int size) {
         List<LogRecord> entries = new ArrayList<>();
         for (long index = first; index <= last; index++) {
             entries.add(entry(index, term, payload(index, term, size)));
@@ -26,7 +27,7 @@ final class Entries {
         return entries;
     }
 
-    static byte[] payload(long index, long term, int size) {
+    public static byte[] payload(long index, long term, int size) {
         byte[] payload = new byte[size];
         long state = index * 31 + term;
         for (int i = 0; i < size; i++) {

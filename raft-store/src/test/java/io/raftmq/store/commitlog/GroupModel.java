@@ -2,6 +2,8 @@ package io.raftmq.store.commitlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,10 +12,10 @@ import java.util.List;
  * What one group of the log must hold: every version since the last one known to be synced. After a crash the group must
  * be one of them, whole.
  */
-final class GroupModel {
+public final class GroupModel {
     /** Entries [first, first + terms.length - 1]; each has an id of its own that its payload is made of. */
-    static final class Version {
-        static final Version EMPTY = new Version(1, new long[0], new long[0]);
+    public static final class Version {
+        public static final Version EMPTY = new Version(1, new long[0], new long[0]);
 
         private final long first;
         private final long[] terms;
@@ -25,27 +27,27 @@ final class GroupModel {
             this.ids = ids;
         }
 
-        static Version empty(long next) {
+        public static Version empty(long next) {
             return new Version(next, new long[0], new long[0]);
         }
 
-        long first() {
+        public long first() {
             return first;
         }
 
-        int size() {
+        public int size() {
             return terms.length;
         }
 
-        long last() {
+        public long last() {
             return first + terms.length - 1;
         }
 
-        long lastTerm() {
+        public long lastTerm() {
             return terms.length == 0 ? 1 : terms[terms.length - 1];
         }
 
-        Version append(long term, long id) {
+        public Version append(long term, long id) {
             long[] moreTerms = Arrays.copyOf(terms, terms.length + 1);
             long[] moreIds = Arrays.copyOf(ids, ids.length + 1);
             moreTerms[terms.length] = term;
@@ -53,7 +55,7 @@ final class GroupModel {
             return new Version(first, moreTerms, moreIds);
         }
 
-        Version bounds(long newFirst, long newLast) {
+        public Version bounds(long newFirst, long newLast) {
             if (newFirst > newLast) {
                 return new Version(newFirst, new long[0], new long[0]);
             }
@@ -92,25 +94,25 @@ final class GroupModel {
 
     private final List<Version> versions = new ArrayList<>(List.of(Version.EMPTY));
 
-    static byte[] payload(long id) {
+    public static byte[] payload(long id) {
         return Entries.payload(id, 1, (int) ((id * 0x9E3779B97F4A7C15L) >>> 55));
     }
 
-    Version now() {
+    public Version now() {
         return versions.get(versions.size() - 1);
     }
 
-    void become(Version next) {
+    public void become(Version next) {
         versions.add(next);
     }
 
     /** Everything up to now is promised to be kept. */
-    void synced() {
+    public void synced() {
         versions.subList(0, versions.size() - 1).clear();
     }
 
     /** The power went: the log must show one of the versions; that one is the truth from now on. */
-    void recovered(GroupLog log) {
+    public void recovered(GroupLog log) {
         for (int i = versions.size() - 1; i >= 0; i--) {
             Version version = versions.get(i);
             if (version.shows(log)) {
@@ -124,7 +126,7 @@ final class GroupModel {
                 "the log has [" + log.firstIndex() + ", " + log.lastIndex() + "], none of " + versions);
     }
 
-    void verify(GroupLog log) {
+    public void verify(GroupLog log) {
         assertThat(log.firstIndex()).isEqualTo(now().first);
         assertThat(log.lastIndex()).isEqualTo(now().last());
         now().verifyPayloads(log);

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
 import io.raftmq.store.SpareEntries;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.index.GroupIndex;
+import io.raftmq.store.commitlog.segment.RecordHeader;
+import io.raftmq.store.commitlog.write.InlineThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.raftmq.store.commitlog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.write.InlineThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Remembers what would have ended the process. */
-final class RecordingFaults implements FaultHandler {
-    final List<String> fatal = new CopyOnWriteArrayList<>();
+public final class RecordingFaults implements FaultHandler {
+    public final List<String> fatal = new CopyOnWriteArrayList<>();
 
     @Override
     public void fatal(String what, Throwable cause) {

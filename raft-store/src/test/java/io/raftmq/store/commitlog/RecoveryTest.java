@@ -5,6 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.LogFullException;
+import io.raftmq.store.commitlog.api.UnsupportedFormatException;
+import io.raftmq.store.commitlog.segment.Checksums;
+import io.raftmq.store.commitlog.segment.Segment;
+import io.raftmq.store.commitlog.segment.SegmentHeader;
+import io.raftmq.store.commitlog.segment.Sidecar;
+import io.raftmq.store.commitlog.write.InlineThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

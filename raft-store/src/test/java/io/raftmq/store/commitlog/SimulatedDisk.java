@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.disk.Disk;
+import io.raftmq.store.commitlog.disk.DiskFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,12 +19,12 @@ import java.util.function.Consumer;
  * last sync or after any write since, independently of the others. Directory changes that were not synced stay up to a
  * random one. The power can be set to go in the middle of the n-th operation, and one operation to fail.
  */
-final class SimulatedDisk implements Disk {
+public final class SimulatedDisk implements Disk {
     /** What an operation meets that this disk was told to fail. */
-    static class Failure extends IOException {
+    public static class Failure extends IOException {
         private static final long serialVersionUID = 1L;
 
-        Failure(String message) {
+        public Failure(String message) {
             super(message);
         }
 
@@ -56,11 +58,11 @@ final class SimulatedDisk implements Disk {
     private boolean gone;
     private int block = 512;
 
-    SimulatedDisk(Random random) {
+    public SimulatedDisk(Random random) {
         this(random, new DiskEvidence());
     }
 
-    SimulatedDisk(Random random, DiskEvidence evidence) {
+    public SimulatedDisk(Random random, DiskEvidence evidence) {
         this(random, evidence, new TreeMap<>());
     }
 
@@ -77,23 +79,23 @@ final class SimulatedDisk implements Disk {
     }
 
     /** This disk, wishing for writes of another size. */
-    SimulatedDisk withBlock(int bytes) {
+    public SimulatedDisk withBlock(int bytes) {
         block = bytes;
         return this;
     }
 
     /** The power goes in the middle of the n-th operation from now. */
-    void cutAfter(long operations) {
+    public void cutAfter(long operations) {
         operationsLeft = operations;
     }
 
     /** The n-th write or sync from now fails, be it of a file or of the directory; the ones after it do not. */
-    void errorAfter(long operations) {
+    public void errorAfter(long operations) {
         operationsUntilError = operations;
     }
 
     /** Writes that would let all files together grow beyond this fail. */
-    void capacity(long bytes) {
+    public void capacity(long bytes) {
         capacity = bytes;
     }
 
@@ -103,7 +105,7 @@ final class SimulatedDisk implements Disk {
     }
 
     /** The disk as the next start finds it after a power cut. */
-    SimulatedDisk afterPowerCut() {
+    public SimulatedDisk afterPowerCut() {
         evidence.powerCuts++;
         Map<String, SimulatedFile> files = new TreeMap<>(durable);
         int kept = random.nextInt(unsyncedChanges.size() + 1);
@@ -118,7 +120,7 @@ final class SimulatedDisk implements Disk {
     }
 
     /** The same disk, for the next start after the process died: what was written is there, and still not synced. */
-    SimulatedDisk afterKill() {
+    public SimulatedDisk afterKill() {
         evidence.kills++;
         operationsLeft = Long.MAX_VALUE;
         operationsUntilError = Long.MAX_VALUE;
@@ -138,12 +140,12 @@ final class SimulatedDisk implements Disk {
         return Objects.requireNonNull(live.get(name), name).content();
     }
 
-    int size(String name) {
+    public int size(String name) {
         return Objects.requireNonNull(live.get(name), name).size();
     }
 
     /** From now on the sector with this byte of a file cannot be read. */
-    void failReads(String name, int at) {
+    public void failReads(String name, int at) {
         Objects.requireNonNull(live.get(name), name).failReads(at);
     }
 

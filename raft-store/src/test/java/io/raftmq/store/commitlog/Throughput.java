@@ -2,6 +2,10 @@ package io.raftmq.store.commitlog;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.api.LogUsage;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

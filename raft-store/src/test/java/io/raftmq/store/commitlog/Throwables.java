@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What tests ask of exceptions. */
-final class Throwables {
+public final class Throwables {
     private Throwables() {}
 
     /** The throwable and its causes. */
-    static List<Throwable> causes(Throwable of) {
+    public static List<Throwable> causes(Throwable of) {
         List<Throwable> causes = new ArrayList<>();
         @Nullable Throwable each = of;
         while (each != null) {

@@ -1,5 +1,9 @@
 package io.raftmq.store.commitlog;
 
+import io.raftmq.store.commitlog.api.LogFullException;
+import io.raftmq.store.commitlog.write.Request;
+import io.raftmq.store.commitlog.write.VoteFile;
+import io.raftmq.store.commitlog.write.VoteRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.Vote;
+import io.raftmq.store.commitlog.write.VoteFile;
+import io.raftmq.store.commitlog.write.VoteHeader;
+import io.raftmq.store.commitlog.write.VoteRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

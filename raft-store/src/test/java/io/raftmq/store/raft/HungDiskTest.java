@@ -3,7 +3,7 @@ package io.raftmq.store.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.HungDisk;
+import io.raftmq.store.commitlog.write.HungDisk;
 import io.raftmq.store.transport.liveness.DiskHealth;
 import java.lang.reflect.Field;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.Vote;
 import io.raftmq.store.commitlog.VoteJournalInMemory;
+import io.raftmq.store.commitlog.api.Vote;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

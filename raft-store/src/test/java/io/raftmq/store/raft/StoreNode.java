@@ -5,7 +5,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.commitlog.CommitLogOptions;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.raftmq.store.FaultHandler;
 import io.raftmq.store.FreePorts;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.commitlog.CommitLogOptions;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.transport.TransportOptions;

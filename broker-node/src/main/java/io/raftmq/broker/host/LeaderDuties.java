@@ -1,0 +1,157 @@
+package io.raftmq.broker.host;
+
+import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.placement.LeaderBalance;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
+import io.raftmq.store.SpareEntries;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * What this node does for the partitions it leads, besides serving: reports them, leads them to the membership that the
+ * metadata wants, hands leadership to preferred leaders, applies retention, drops deleted consumer groups. Everything is
+ * decided from the newest image against what is, so nothing is lost with a report or a step that failed. Owned by the
+ * host's thread.
+ */
+final class LeaderDuties {
+    private static final int TRANSFERS_A_ROUND = 10;
+    private static final long TRANSFER_LAG = 1_000;
+
+    private final int nodeId;
+    private final Partitions partitions;
+    private final DiskWatch disk;
+    private final MembershipMover mover;
+    private final DeletedGroups deletedGroups = new DeletedGroups();
+    private final EndsOfOldest oldest;
+    private final LongSupplier monotonicNanos;
+    private final LeadAttempts attempts = new LeadAttempts();
+
+    /** See {@link io.raftmq.store.raft.RaftStore#endsOfOldest}. */
+    interface EndsOfOldest {
+        Map<GroupId, Long> apply(Map<GroupId, SpareEntries> spare, long bytes);
+    }
+
+    LeaderDuties(
+            int nodeId,
+            Partitions partitions,
+            PartitionReports reports,
+            DiskWatch disk,
+            EndsOfOldest oldest,
+            LongSupplier monotonicNanos) {
+        this.nodeId = nodeId;
+        this.partitions = partitions;
+        this.mover = new MembershipMover(nodeId, reports::report);
+        this.disk = disk;
+        this.oldest = oldest;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    /** Reports and leads on all partitions led here, and has them forget deleted consumer groups. */
+    void attend(MetadataImage image) {
+        deletedGroups.attend(partitions.all(), image);
+        // Apart from the look at all of them, for the same reason as the host's starts.
+        partitions.all().stream()
+                .filter(runtime -> needsAttention(image, runtime))
+                .toList()
+                .forEach(runtime -> attend(image, runtime));
+    }
+
+    private static boolean needsAttention(MetadataImage image, PartitionRuntime runtime) {
+        long term = runtime.status().servingTerm();
+        return term > 0
+                && image.partition(runtime.id())
+                        .filter(known -> !known.isAtRest(term, runtime.status().reportVersion()))
+                        .isPresent();
+    }
+
+    /** Reports and leads on one partition, if it is led here. */
+    void attend(MetadataImage image, GroupId id) {
+        PartitionRuntime runtime = partitions.get(id);
+        if (runtime != null) {
+            attend(image, runtime);
+        }
+    }
+
+    private void attend(MetadataImage image, PartitionRuntime runtime) {
+        RaftGroup group = runtime.group();
+        long term = runtime.status().servingTerm();
+        long version = runtime.status().reportVersion();
+        if (group != null && term > 0) {
+            image.partition(runtime.id()).ifPresent(known -> mover.attend(group, known, term, version));
+        }
+    }
+
+    /** Hands some partitions to their preferred leaders; the others follow in later rounds. */
+    void balance(MetadataImage image) {
+        attempts.forget(id -> partitions.get(id) == null);
+        long now = monotonicNanos.getAsLong();
+        int begun = 0;
+        for (LeaderBalance.Transfer transfer : LeaderBalance.transfers(image, nodeId)) {
+            PartitionRuntime runtime = partitions.get(transfer.group());
+            RaftGroup group = runtime == null ? null : runtime.group();
+            if (runtime != null
+                    && group != null
+                    && group.isLeader()
+                    && group.lag(transfer.to()).map(lag -> lag <= TRANSFER_LAG).orElse(false)
+                    && group.hasSteadyDisk(transfer.to())
+                    && attempts.begin(transfer.group(), runtime.status().servingTerm(), transfer.registration(), now)) {
+                runtime.handOver(transfer.to());
+                begun++;
+            }
+            if (begun == TRANSFERS_A_ROUND) {
+                return;
+            }
+        }
+    }
+
+    /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */
+    void applyRetention(MetadataImage image, Predicate<GroupId> whose) {
+        Map<GroupId, Long> pressedBelow = pressedBelow(disk.bytesToFree());
+        for (PartitionRuntime runtime : partitions.all()) {
+            if (!whose.test(runtime.id())) {
+                continue;
+            }
+            TopicConfig config = image.topic(runtime.id().topicUid())
+                    .map(topic -> topic.config())
+                    .orElse(null);
+            RaftGroup group = runtime.group();
+            if (config != null && group != null) {
+                runtime.applyRetention(new Retention(
+                        config.retentionMs(), config.retentionBytes(), pressedBelow.getOrDefault(group.id(), 0L)));
+            }
+        }
+    }
+
+    /**
+     * What to let go of before its time: the oldest messages on this node, whoever's they are. Only leaders decide that, so
+     * this node sees to the share of what it leads; the rest is for the other leaders, whose disks fill up alike.
+     */
+    private Map<GroupId, Long> pressedBelow(long bytes) {
+        if (bytes == 0) {
+            return Map.of();
+        }
+        Map<GroupId, SpareEntries> led = new HashMap<>();
+        long ledBytes = 0;
+        long allBytes = 0;
+        for (PartitionRuntime runtime : partitions.all()) {
+            RaftGroup group = runtime.group();
+            if (group != null) {
+                long held = group.logBytes();
+                allBytes += held;
+                if (group.isLeader()) {
+                    led.put(group.id(), runtime.status().spareEntries());
+                    ledBytes += held;
+                }
+            }
+        }
+        return oldest.apply(led, (long) ((double) bytes * ledBytes / Math.max(1, allBytes)));
+    }
+}

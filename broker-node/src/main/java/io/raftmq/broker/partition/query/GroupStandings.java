@@ -1,0 +1,124 @@
+package io.raftmq.broker.partition.query;
+
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.LaneCounts;
+import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.state.PartitionState;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Where each consumer group stands in a partition. Only reads the state. */
+public final class GroupStandings {
+    private final PartitionState state;
+
+    public GroupStandings(PartitionState state) {
+        this.state = state;
+    }
+
+    /** The names of all groups with state here, sorted. */
+    public List<String> names() {
+        return state.groups.names();
+    }
+
+    /** Where a queue-bound group stands and who has it, or null if nobody was ever here. */
+    public @Nullable CommittedOffset committed(String group) {
+        ConsumerGroup found = find(group);
+        return found == null ? null : found.committed();
+    }
+
+    /** Where a broadcast group's member stands, or null if it has committed nothing here. */
+    public @Nullable MemberOffset member(String group, String member) {
+        ConsumerGroup found = find(group);
+        return found == null ? null : state.members.find(found.number(), member);
+    }
+
+    /** Where the slowest member of a broadcast group stands; -1 if none has committed anything here. */
+    public long slowestMember(String group) {
+        ConsumerGroup found = find(group);
+        return found == null ? -1 : slowestMember(found);
+    }
+
+    private long slowestMember(ConsumerGroup group) {
+        return state.members.of(group.number()).values().stream()
+                .mapToLong(MemberOffset::offset)
+                .min()
+                .orElse(-1);
+    }
+
+    /** Where a shared group stands, or null if it never received here. */
+    public @Nullable SharedProgress shared(String group) {
+        ConsumerGroup found = find(group);
+        return found == null ? null : found.progress();
+    }
+
+    /** The greatest subscription version with which the group received here; 0 if it has none. */
+    public long subscriptionVersion(String group) {
+        ConsumerGroup found = find(group);
+        return found == null ? 0 : found.subscriptionVersion();
+    }
+
+    /** How many messages each group has not consumed yet, those outstanding among them; of a broadcast group its slowest member. */
+    public Map<String, Long> lags() {
+        Map<String, Long> lags = new TreeMap<>();
+        for (ConsumerGroup group : state.groups.all()) {
+            long next = next(group);
+            if (next >= 0) {
+                lags.put(group.name(), lag(group, next));
+            }
+        }
+        return lags;
+    }
+
+    /** Of who reads dead letters it may be too much: some left the queue, and what is done with stays in it. */
+    private long lag(ConsumerGroup group, long next) {
+        long outstanding = group.outstanding().messages();
+        String lettersOf = DeadLetterNames.queueOf(group.name());
+        if (lettersOf == null) {
+            return state.head.endOffset() - Math.max(next, state.head.logStart()) + outstanding;
+        }
+        ConsumerGroup dead = find(lettersOf);
+        return dead == null
+                ? 0
+                : Math.min(dead.deadLetters().held(), dead.deadLetters().next() - next + outstanding);
+    }
+
+    /** How many messages each group would never get if the queue began at {@code logStart}; groups that miss none are left out. */
+    public Map<String, Long> skippedBelow(long logStart) {
+        Map<String, Long> skipped = new TreeMap<>();
+        for (ConsumerGroup group : state.groups.all()) {
+            long next = DeadLetterNames.isReader(group.name()) ? -1 : next(group);
+            long messages = logStart - Math.max(next, state.head.logStart());
+            if (next >= 0 && messages > 0) {
+                skipped.put(group.name(), messages);
+            }
+        }
+        return skipped;
+    }
+
+    /** The first offset that the group has not come to; -1 if it has not begun here. */
+    private long next(ConsumerGroup group) {
+        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
+            return group.cursor();
+        }
+        CommittedOffset committed = group.committed();
+        return committed != null ? committed.offset() : slowestMember(group);
+    }
+
+    /** The lanes of all groups here. */
+    public LaneCounts laneCounts() {
+        LaneCounts all = LaneCounts.NONE;
+        for (ConsumerGroup group : state.groups.held()) {
+            all = all.plus(group.lanes().counts());
+        }
+        return all;
+    }
+
+    private @Nullable ConsumerGroup find(String group) {
+        return state.groups.find(group, state.head.logStart());
+    }
+}

@@ -1,0 +1,44 @@
+package io.raftmq.broker.partition.result;
+
+import io.raftmq.broker.partition.model.QueueEntry;
+import java.util.List;
+
+/**
+ * What a receive leased.
+ *
+ * @param batches the batches to send, by offset, each once
+ * @param leases the runs leased
+ * @param expired messages that were not delivered since their time to live was over
+ * @param onOffer there is something to lease, and it was left where it is since the request only watches
+ * @param suspects offsets of the leased messages that are to be processed alone; see {@code Suspects}
+ */
+public record Received(
+        List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer, List<Long> suspects) {
+    public static final Received NOTHING = new Received(List.of(), List.of(), 0);
+    public static final Received ON_OFFER = new Received(List.of(), List.of(), 0, true);
+
+    public Received {
+        batches = List.copyOf(batches);
+        leases = List.copyOf(leases);
+        suspects = List.copyOf(suspects);
+    }
+
+    public Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer) {
+        this(batches, leases, expired, onOffer, List.of());
+    }
+
+    Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired) {
+        this(batches, leases, expired, false);
+    }
+
+    /**
+     * Whether nothing is to be had now: park the request until a message is stored ({@link io.raftmq.broker.partition.PartitionMachine#endOffset()} rises),
+     * {@link io.raftmq.broker.partition.decide.PartitionLeader#nextVisibleAt} comes, or its wait is over.
+     */
+    public boolean isInVain() {
+        return leases.isEmpty() && !onOffer;
+    }
+
+    /** Neighbouring messages leased together; the fields are those of the wire's Lease. */
+    public record LeasedRun(long firstOffset, int count, int attempt, long leaseId, long deadlineMs) {}
+}

@@ -1,0 +1,11 @@
+package io.raftmq.broker.partition.result;
+
+import java.util.Map;
+
+/**
+ * What a trim leaves, and what it takes from whom.
+ *
+ * @param logStart the oldest offset that is retained then
+ * @param skipped by group, how many messages go that it had not consumed; groups that lose none are not in it
+ */
+public record Trimmed(long logStart, Map<String, Long> skipped) {}

@@ -1,0 +1,56 @@
+package io.raftmq.broker.partition.state;
+
+import io.raftmq.broker.partition.format.ModeRecord;
+import io.raftmq.broker.partition.format.ModeRecord.Acquire;
+import io.raftmq.broker.partition.format.ModeRecord.ForgetMembers;
+import io.raftmq.broker.partition.format.ModeRecord.PutGroup;
+import io.raftmq.broker.partition.format.ModeRecord.PutMember;
+import io.raftmq.broker.partition.format.ModeRecord.ResetMembers;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.story.Beginning;
+import io.raftmq.broker.partition.state.PartitionState.At;
+
+/** What {@link ModeRecord}s do to a partition's state. */
+final class ModeReplay {
+    private ModeReplay() {}
+
+    static void apply(ModeRecord record, PartitionState state, At at, Changes changes) {
+        if (record instanceof Acquire r) {
+            acquire(r, state, at, changes);
+        } else if (record instanceof PutGroup r) {
+            put(r, state, at, changes);
+        } else if (record instanceof PutMember r) {
+            state.members.put(r.group(), r.member(), r.offset(), changes);
+        } else if (record instanceof ResetMembers r) {
+            state.members.reset(r.group(), r.offset(), changes);
+        } else if (record instanceof ForgetMembers r) {
+            r.members().forEach(member -> state.members.remove(r.group(), member, changes));
+        }
+    }
+
+    private static void put(PutGroup record, PartitionState state, At at, Changes changes) {
+        ConsumerGroup group = state.groups.find(record.name(), state.head.logStart());
+        if (group == null) {
+            group = new ConsumerGroup(state.head.nextGroup(), record.name(), state.nextLease(at.term()));
+            state.head.group();
+            state.groups.add(group);
+        }
+        if (group.goOnFrom(record.picture(), state.nextLease(at.term()), at.timeMs(), changes)) {
+            state.deadLetters.releaseAll(group, changes);
+            changes.begun(group, new Beginning(group.cursor(), at.timeMs()));
+            changes.failuresForgotten(group, 0, Long.MAX_VALUE);
+        }
+        group.raiseSubscription(record.version(), changes);
+        group.clipTo(state.head.logStart(), changes);
+    }
+
+    private static void acquire(Acquire record, PartitionState state, At at, Changes changes) {
+        ConsumerGroup group = state.groups.find(record.group(), state.head.logStart());
+        if (group != null) {
+            CommittedOffset before = group.committed();
+            CommittedOffset known = before == null ? CommittedOffset.NOTHING : before;
+            group.commit(known.ownedBy(record.epoch()), at.timeMs(), changes);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftmq.broker.request.admin;
+
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.NodeServices;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.request.common.PartitionServices;
+import io.raftmq.client.wire.ApiKey;
+import java.util.Map;
+
+/** Registers the APIs with which operators inspect and change partitions. */
+public final class AdminHandlers {
+    private AdminHandlers() {}
+
+    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, PartitionServices shared) {
+        PartitionLookup lookup = shared.lookup();
+        BrokerCounters counters = node.counters();
+        table.put(ApiKey.SCRUB, new ScrubHandler(node.config(), node.scrubber(), node.meta()::image, node.links()));
+        table.put(ApiKey.FIND_MESSAGES, new FindMessagesHandler(lookup));
+        table.put(ApiKey.TRACE_MESSAGE, new TraceMessageHandler(lookup, counters.stories()));
+        table.put(ApiKey.REDELIVER, new RedeliverHandler(lookup, counters.stories()));
+        table.put(ApiKey.RESET_OFFSET, new ResetOffsetHandler(lookup));
+        table.put(ApiKey.COPY_PROGRESS, new CopyProgressHandler(lookup));
+        table.put(ApiKey.LIST_TIMERS, new ListTimersHandler(lookup));
+        table.put(ApiKey.LIST_TRANSACTIONS, new ListTransactionsHandler(lookup));
+        table.put(ApiKey.LIST_PRODUCERS, new ListProducersHandler(lookup));
+        table.put(ApiKey.LIST_DEAD_LETTERS, new ListDeadLettersHandler(lookup));
+        table.put(
+                ApiKey.RESEND_DEAD_LETTERS,
+                new TakeDeadLettersHandler(
+                        lookup,
+                        (leader, request) -> leader.leader()
+                                .decideResend(request.getGroup(), request.getNumbersList(), leader.nowMs())));
+        table.put(
+                ApiKey.DELETE_DEAD_LETTERS,
+                new TakeDeadLettersHandler(
+                        lookup,
+                        (leader, request) -> leader.leader()
+                                .decideDropLetters(request.getGroup(), request.getNumbersList(), leader.nowMs())));
+    }
+}

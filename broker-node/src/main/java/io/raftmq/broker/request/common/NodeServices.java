@@ -1,0 +1,33 @@
+package io.raftmq.broker.request.common;
+
+import io.raftmq.broker.cluster.ImageWaits;
+import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.host.Quarantine;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.quota.Quotas;
+import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.raft.Scrubber;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * The parts of a running node that request handlers are built from.
+ *
+ * @param diskAdmits whether the disk has free space for a send of that many bytes
+ */
+public record NodeServices(
+        BrokerConfig config,
+        MetadataService meta,
+        MetaGateway metaForwarder,
+        ImageWaits images,
+        PeerLinks links,
+        Partitions partitions,
+        Quarantine quarantine,
+        Scrubber scrubber,
+        BrokerCounters counters,
+        Quotas quotas,
+        IntPredicate diskAdmits,
+        LongSupplier monotonicNanos) {}

@@ -1,0 +1,24 @@
+package io.raftmq.broker.request.common;
+
+import io.raftmq.broker.quota.CatchUpPace;
+import io.raftmq.broker.quota.LeaderShares;
+import io.raftmq.broker.quota.ProcessorLoad;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.function.Supplier;
+
+/** What the handlers of partition requests share. */
+public record PartitionServices(
+        PartitionLookup lookup, CompiledFilters filters, GroupFilters groupFilters, FlowControl flow) {
+    public static PartitionServices of(NodeServices node) {
+        Supplier<MetadataImage> image = node.meta()::image;
+        CompiledFilters filters = new CompiledFilters();
+        CatchUpPace pace = new CatchUpPace(
+                node.config().limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), node.monotonicNanos());
+        return new PartitionServices(
+                new PartitionLookup(node.partitions(), node.quarantine(), image),
+                filters,
+                new GroupFilters(filters, image),
+                new FlowControl(
+                        node.quotas(), image, new LeaderShares(image, node.config()::nodeId), pace, node.counters()));
+    }
+}

@@ -1,0 +1,36 @@
+package io.raftmq.broker.request.consume;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.GroupNames;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.client.wire.proto.CommitOffsetResponse;
+
+/** COMMIT_OFFSET: where a queue-bound group, or a broadcast group's member, stands. */
+final class CommitOffsetHandler implements ApiHandler {
+    private final PartitionLookup partitions;
+
+    CommitOffsetHandler(PartitionLookup partitions) {
+        this.partitions = partitions;
+    }
+
+    @Override
+    public void handle(Call call) {
+        CommitOffsetRequest request = call.header(CommitOffsetRequest.parser());
+        GroupNames.inPartition(request.getGroup(), ""); // refuses what no group is called
+        PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        if (partition != null) {
+            long version = partitions.subscriptionVersion(request.getGroup());
+            partition.submit(call, leader -> {
+                if (leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
+                    leader.settle(
+                            call,
+                            leader.leader().decideCommitOffset(request, version, leader.nowMs()),
+                            offset -> CommitOffsetResponse.getDefaultInstance());
+                }
+            });
+        }
+    }
+}

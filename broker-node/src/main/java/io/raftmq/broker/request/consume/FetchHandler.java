@@ -1,0 +1,178 @@
+package io.raftmq.broker.request.consume;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.quota.Pause;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.BatchRefs;
+import io.raftmq.broker.request.common.CompiledFilters;
+import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.InvalidRequestException;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.request.common.Waits;
+import io.raftmq.broker.runtime.LeaderContext;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Poll;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** FETCH: batches from an offset on, or a wait until there are some. Only what is committed and applied is seen. */
+final class FetchHandler implements ApiHandler {
+    private final PartitionLookup partitions;
+    private final CompiledFilters filters;
+    private final FlowControl flow;
+    private final LongSupplier monotonicNanos;
+
+    FetchHandler(PartitionLookup partitions, CompiledFilters filters, FlowControl flow, LongSupplier monotonicNanos) {
+        this.partitions = partitions;
+        this.flow = flow;
+        this.filters = filters;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    @Override
+    public void handle(Call call) {
+        FetchRequest request = call.header(FetchRequest.parser());
+        InvalidRequestException.require(request.getOffset() >= 0, "offset is negative");
+        Filter filter = filters.get(call, request.getFilter());
+        if (filter == null) {
+            return;
+        }
+        boolean letters = !request.getDeadLettersOf().isEmpty();
+        InvalidRequestException.require(
+                !letters || (filter == Filter.ALL && !request.hasFence()),
+                "dead letters are fetched without a filter and a fence");
+        PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        if (partition == null || !flow.admitsReceive(call, request.getTopicUid(), Fences.group(request))) {
+            return;
+        }
+        if (letters) {
+            long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
+            partition.submit(call, leader -> leader.attemptOrPark(new DeadLetterFetch(call, request, deadline, flow)));
+        } else if (filter != Filter.ALL) {
+            long deadline = Waits.sifting(monotonicNanos.getAsLong(), request.getMaxWaitMs());
+            partition.submit(
+                    call,
+                    leader ->
+                            leader.attemptOrPark(new FilteredFetch(call, partition, request, filter, deadline, flow)));
+        } else {
+            long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
+            partition.submit(call, leader -> leader.attemptOrPark(new FetchPoll(call, request, deadline)));
+        }
+    }
+
+    /** One fetch, until it is answered. */
+    private final class FetchPoll implements Poll {
+        private final Call call;
+        private final FetchRequest request;
+        private long deadlineNanos;
+        private boolean pauses;
+        private int mostBatches = Waits.MAX_BATCHES;
+        /** Up to here the queue was looked at while waiting; what lies before it is counted and not looked at again. */
+        private long lookedTo;
+
+        private long bytesSeen;
+        private int batchesSeen;
+
+        FetchPoll(Call call, FetchRequest request, long deadlineNanos) {
+            this.call = call;
+            this.request = request;
+            this.deadlineNanos = deadlineNanos;
+            this.lookedTo = request.getOffset();
+        }
+
+        @Override
+        public Call call() {
+            return call;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return deadlineNanos;
+        }
+
+        @Override
+        public long retryAtMs() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public @Nullable String sharesFate() {
+            return null;
+        }
+
+        @Override
+        public Attempt attempt(LeaderContext leader, boolean last) {
+            if (pauses && !last) {
+                return Attempt.WAITING;
+            }
+            PartitionMachine machine = leader.machine();
+            ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), machine.groups()) : null;
+            if (broken != null) {
+                call.fail(
+                        broken,
+                        "the reader's place in group " + request.getFence().getGroup() + " is not its own now");
+                return Attempt.ANSWERED;
+            }
+            long start = machine.logStartOffset();
+            long end = machine.endOffset();
+            if (request.getOffset() < start || request.getOffset() > end) {
+                call.fail(
+                        ErrorCode.OFFSET_OUT_OF_RANGE,
+                        "offset " + request.getOffset() + " is outside of the retained " + start + " to " + end);
+                return Attempt.ANSWERED;
+            }
+            List<QueueEntry> fresh = scan(machine, lookedTo);
+            if (!last && request.getMaxWaitMs() > 0 && isTooLittle(fresh)) {
+                lookedTo = end;
+                return Attempt.WAITING;
+            }
+            List<QueueEntry> batches = lookedTo == request.getOffset() ? fresh : scan(machine, request.getOffset());
+            if (!last && beginsPause(flow.pause(leader, batches))) {
+                return Attempt.WAITING;
+            }
+            String group = Fences.group(request);
+            FetchCut cut =
+                    FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
+            flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
+            leader.answerWithBatches(
+                    call,
+                    FetchResponse.newBuilder()
+                            .addAllBatches(BatchRefs.of(cut.batches()))
+                            .setLogStartOffset(start)
+                            .setEndOffset(end)
+                            .build(),
+                    cut.batches());
+            return Attempt.ANSWERED;
+        }
+
+        private boolean beginsPause(Pause pause) {
+            if (pause.nanos() > 0) {
+                pauses = true;
+                deadlineNanos = monotonicNanos.getAsLong() + pause.nanos();
+                mostBatches = pause.batches();
+            }
+            return pauses;
+        }
+
+        private List<QueueEntry> scan(PartitionMachine machine, long from) {
+            return from == machine.endOffset()
+                    ? List.of()
+                    : machine.messages().scan(from, Waits.bytes(request.getMaxBytes()), mostBatches);
+        }
+
+        /** Counts what came since the last look; whether the reader would rather wait than have all this. */
+        private boolean isTooLittle(List<QueueEntry> fresh) {
+            bytesSeen += fresh.stream().mapToLong(QueueEntry::length).sum();
+            batchesSeen += fresh.size();
+            int wanted = Math.min(Math.max(1, request.getMinBytes()), Waits.bytes(request.getMaxBytes()));
+            return bytesSeen < wanted && batchesSeen < Waits.MAX_BATCHES;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.raftmq.broker.request.consume;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.GroupFilters;
+import io.raftmq.broker.request.common.GroupNames;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.request.common.Waits;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.client.wire.proto.StartFrom;
+import java.util.function.LongSupplier;
+
+/** RECEIVE: leases messages of a shared group, or waits until there are some. */
+final class ReceiveHandler implements ApiHandler {
+    private final PartitionLookup partitions;
+    private final GroupFilters filters;
+    private final BrokerCounters counters;
+    private final FlowControl flow;
+    private final LongSupplier monotonicNanos;
+    private final CancelledReceives cancelled = new CancelledReceives();
+
+    ReceiveHandler(
+            PartitionLookup partitions,
+            GroupFilters filters,
+            FlowControl flow,
+            BrokerCounters counters,
+            LongSupplier monotonicNanos) {
+        this.flow = flow;
+        this.partitions = partitions;
+        this.filters = filters;
+        this.counters = counters;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    @Override
+    public void handle(Call call) {
+        ReceiveRequest asked = call.header(ReceiveRequest.parser());
+        ReceiveRequest request = asked.toBuilder()
+                .setMaxBytes(Waits.bytes(asked.getMaxBytes()))
+                .setGroup(GroupNames.inPartition(asked.getGroup(), asked.getDeadLettersOf()))
+                .setStart(start(asked))
+                .build();
+        PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        if (partition != null && asked.getCancel()) {
+            cancelled.add(asked.getCancelId());
+            partition.submit(call, leader -> {
+                leader.retryPolls();
+                call.answer(ReceiveResponse.newBuilder().setCancelled(true).build());
+            });
+        } else if (partition != null && flow.admitsReceive(call, request.getTopicUid(), asked.getGroup())) {
+            Filter filter = filters.get(call, asked);
+            if (filter == null) {
+                return;
+            }
+            long now = monotonicNanos.getAsLong();
+            boolean sifts = filter != Filter.ALL;
+            long deadline = sifts
+                    ? Waits.sifting(now, request.getMaxWaitMs())
+                    : Waits.deadlineNanos(now, request.getMaxWaitMs());
+            partition.submit(call, leader -> {
+                if (!leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
+                    return;
+                }
+                ReceivePoll poll =
+                        new ReceivePoll(call, partition, counters, request, filter, deadline, flow, cancelled);
+                if (sifts || request.getMaxWaitMs() > 0) {
+                    leader.attemptOrPark(poll);
+                } else {
+                    poll.attempt(leader, true);
+                }
+            });
+        }
+    }
+
+    /** Who wants only what is new wants all of a partition that is new itself. */
+    private StartFrom start(ReceiveRequest asked) {
+        if (asked.getStart() != StartFrom.START_LATEST) {
+            return asked.getStart();
+        }
+        if (partitions.isAwaited(asked.getGroup(), asked.getTopicUid(), asked.getPartition())) {
+            return StartFrom.START_EARLIEST;
+        }
+        return asked.getStartTimeMs() > 0 ? StartFrom.START_TIME : StartFrom.START_LATEST;
+    }
+}

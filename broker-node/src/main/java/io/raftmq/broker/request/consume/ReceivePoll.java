@@ -1,0 +1,234 @@
+package io.raftmq.broker.request.consume;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.Sifting;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.result.Portion;
+import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.quota.Allowance;
+import io.raftmq.broker.request.common.BatchRefs;
+import io.raftmq.broker.request.common.DeadLetterInfos;
+import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.runtime.GroupScreen;
+import io.raftmq.broker.runtime.LeaderContext;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Poll;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRun;
+import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import io.raftmq.client.wire.proto.Failure;
+import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One receive, until it is answered. Owned by the partition's loop. */
+final class ReceivePoll implements Poll {
+    /** Of so many messages it is known what the filter says of them before more are looked at. */
+    private static final int ENOUGH_AHEAD = 4_096;
+
+    private final Call call;
+    private final PartitionRuntime partition;
+    private final BrokerCounters counters;
+    private final ReceiveRequest request;
+    private final Filter filter;
+    private final long deadlineNanos;
+    private final FlowControl flow;
+    private final CancelledReceives cancelled;
+    /** It waits for a quota, which may be its client's alone. */
+    private boolean throttled;
+
+    private long retryAtMs = Long.MAX_VALUE;
+
+    ReceivePoll(
+            Call call,
+            PartitionRuntime partition,
+            BrokerCounters counters,
+            ReceiveRequest request,
+            Filter filter,
+            long deadlineNanos,
+            FlowControl flow,
+            CancelledReceives cancelled) {
+        this.cancelled = cancelled;
+        this.flow = flow;
+        this.counters = counters;
+        this.call = call;
+        this.partition = partition;
+        this.request = request;
+        this.filter = filter;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    @Override
+    public Call call() {
+        return call;
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public long retryAtMs() {
+        return retryAtMs;
+    }
+
+    @Override
+    public @Nullable String sharesFate() {
+        return throttled || cancelled.contains(request.getCancelId()) ? null : request.getGroup();
+    }
+
+    @Override
+    public Attempt attempt(LeaderContext leader, boolean last) {
+        if (!call.isOpen()) {
+            call.abandon(); // nothing is leased to who is gone
+            return Attempt.ANSWERED;
+        }
+        // Asked at each try: while this receive was parked, others may have used up the quota.
+        Allowance allowed = flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
+        throttled = allowed.waitMs() > 0;
+        if (cancelled.contains(request.getCancelId()) || (throttled && last)) {
+            call.answer(ReceiveResponse.getDefaultInstance());
+            return Attempt.ANSWERED;
+        }
+        if (throttled) {
+            retryAtMs = leader.nowMs() + allowed.waitMs();
+            return Attempt.WAITING;
+        }
+        GroupScreen known = known(leader);
+        Failure unreadable = known == null ? null : known.takeFailure();
+        if (unreadable != null) {
+            call.fail(unreadable);
+            return Attempt.ANSWERED;
+        }
+        Decision<Received> decision = decide(leader, within(allowed), known, last);
+        if (decision instanceof Decision.Refused<Received> refused) {
+            if (refused.code() == ErrorCode.BUSY && !last && request.getMaxWaitMs() > 0) {
+                retryAtMs = leader.nowMs() + refused.retryAfterMs();
+                return Attempt.WAITING; // an ack makes room, and with lanes a full table is nothing unusual
+            }
+            leader.refuse(call, refused);
+            return Attempt.ANSWERED;
+        }
+        lookAhead(leader, known);
+        if (decision instanceof Decision.Await<Received> await) {
+            await.entry().whenSettled(outcome -> settled(leader, outcome, await.answer(), last));
+            return Attempt.ANSWERED;
+        }
+        Received received = ((Decision.Done<Received>) decision).answer();
+        counters.expired(received.expired());
+        if (received.isInVain() && !last) {
+            if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
+                return attempt(leader, true);
+            }
+            retryAtMs = leader.leader().nextVisibleAt(request.getGroup());
+            return Attempt.WAITING;
+        }
+        answer(leader, received);
+        return Attempt.ANSWERED;
+    }
+
+    /** As far as is needed soon; while there are messages that may overtake others, as far as they go. */
+    private void lookAhead(LeaderContext leader, @Nullable GroupScreen known) {
+        if (known != null
+                && (known.screen().size() < ENOUGH_AHEAD
+                        || known.screen().end() < leader.leader().prioritiesEnd())) {
+            known.lookFurther(leader, partition);
+        }
+    }
+
+    /** What the group's filter says of what comes; null if it has no filter, or has not begun here. */
+    private @Nullable GroupScreen known(LeaderContext leader) {
+        if (filter == Filter.ALL) {
+            return null;
+        }
+        long from = leader.leader().siftFrom(request.getGroup());
+        return from < 0 ? null : leader.screens().of(request.getGroup(), filter, from);
+    }
+
+    private ReceiveRequest within(Allowance allowed) {
+        return allowed.equals(Allowance.UNLIMITED)
+                ? request
+                : request.toBuilder()
+                        .setMaxMessages(Math.min(request.getMaxMessages(), allowed.messages()))
+                        .setMaxBytes(Math.min(request.getMaxBytes(), allowed.bytes()))
+                        .build();
+    }
+
+    private Decision<Received> decide(
+            LeaderContext leader, ReceiveRequest allowed, @Nullable GroupScreen known, boolean last) {
+        if (filter == Filter.ALL) {
+            return leader.leader().decideReceive(allowed, leader.nowMs());
+        }
+        Sifting sifting = known == null ? Sifting.nothingKnown() : new Sifting(known.screen(), last);
+        return leader.leader().decideReceive(allowed, sifting, leader.nowMs());
+    }
+
+    private void settled(LeaderContext leader, Outcome outcome, Received received, boolean last) {
+        if (outcome == Outcome.APPLIED) {
+            counters.expired(received.expired());
+        }
+        if (outcome != Outcome.APPLIED) {
+            leader.failUnsettled(call, outcome);
+        } else if (received.isInVain() && !last) {
+            leader.attemptOrPark(this);
+        } else {
+            answer(leader, received);
+        }
+    }
+
+    private void answer(LeaderContext leader, Received received) {
+        ReceiveResponse.Builder header = ReceiveResponse.newBuilder().addAllSuspects(received.suspects());
+        received.leases()
+                .forEach(run -> header.addLeases(Lease.newBuilder()
+                        .setFirstOffset(run.firstOffset())
+                        .setCount(run.count())
+                        .setAttempt(run.attempt())
+                        .setLeaseId(run.leaseId())
+                        .setDeadlineMs(run.deadlineMs())));
+        letters(leader, received).forEach(letter -> header.addDeadLetters(DeadLetterInfos.of(letter)));
+        long messages = received.leases().stream().mapToLong(run -> run.count()).sum();
+        String reader = DeadLetterNames.readerOf(request.getGroup());
+        List<Portion> portions = Portion.of(received);
+        leader.answerWithPortions(
+                call,
+                payload -> {
+                    flow.received(call, request.getTopicUid(), reader, messages, payload.length());
+                    return header.addAllBatches(BatchRefs.of(portions, payload)).build();
+                },
+                portions,
+                () -> handBack(received));
+    }
+
+    /** What is known of dead letters among what is answered. */
+    private List<DeadLetter> letters(LeaderContext leader, Received received) {
+        List<DeadLetter> letters = new ArrayList<>();
+        if (!request.getDeadLettersOf().isEmpty()) {
+            received.leases()
+                    .forEach(run -> letters.addAll(leader.machine()
+                            .deadLetters()
+                            .scan(request.getDeadLettersOf(), run.firstOffset(), run.count())));
+        }
+        return letters;
+    }
+
+    /** What was leased and not sent is on offer again at once, and the attempt does not count. */
+    private void handBack(Received received) {
+        ChangeInvisibleRequest.Builder unused =
+                ChangeInvisibleRequest.newBuilder().setGroup(request.getGroup());
+        received.leases()
+                .forEach(run -> unused.addRuns(AckRun.newBuilder()
+                        .setFirstOffset(run.firstOffset())
+                        .setCount(run.count())
+                        .setLeaseId(run.leaseId())));
+        partition.whileLeading(leader -> leader.leader().decideChangeInvisible(unused.build(), leader.nowMs()));
+    }
+}

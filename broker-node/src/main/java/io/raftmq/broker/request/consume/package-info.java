@@ -1,0 +1,5 @@
+/** Handlers of consumers' requests. */
+@NullMarked
+package io.raftmq.broker.request.consume;
+
+import org.jspecify.annotations.NullMarked;

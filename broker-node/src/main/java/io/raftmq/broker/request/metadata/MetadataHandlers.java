@@ -1,0 +1,34 @@
+package io.raftmq.broker.request.metadata;
+
+import io.raftmq.broker.cluster.MetaApi;
+import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.NodeServices;
+import io.raftmq.client.wire.ApiKey;
+import java.util.Map;
+
+/** Registers the APIs that read or change the cluster's metadata. */
+public final class MetadataHandlers {
+    private MetadataHandlers() {}
+
+    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node) {
+        MetaGateway forwarder = node.metaForwarder();
+        for (MetaApi<?, ?> api : MetaApi.ALL) {
+            MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
+            table.put(api.key(), api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler) : handler);
+        }
+        CreateTopicHandler createTopic =
+                new CreateTopicHandler(forwarder, node.images(), node.config().topicDefaults());
+        table.put(ApiKey.CREATE_TOPIC, createTopic);
+        table.put(ApiKey.METADATA, new MetadataHandler(node.meta(), createTopic, node.partitions()));
+        table.put(
+                ApiKey.TRANSFER_LEADER,
+                new TransferLeaderHandler(
+                        node.partitions(),
+                        node.meta()::image,
+                        forwarder,
+                        node.links(),
+                        node.config().limits().requestTimeout()));
+        table.put(ApiKey.AWAIT_ASSIGNMENT, new AwaitAssignmentHandler(node.images()));
+    }
+}

@@ -1,0 +1,44 @@
+package io.raftmq.broker.request.produce;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.result.Cancelled;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.InvalidRequestException;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.proto.CancelTimerRequest;
+import io.raftmq.client.wire.proto.CancelTimerResponse;
+
+/** CANCEL_TIMER: a timed message is never delivered, if it has not been yet. */
+final class CancelTimerHandler implements ApiHandler {
+    private final PartitionLookup partitions;
+    private final BrokerCounters counters;
+
+    CancelTimerHandler(PartitionLookup partitions, BrokerCounters counters) {
+        this.partitions = partitions;
+        this.counters = counters;
+    }
+
+    @Override
+    public void handle(Call call) {
+        CancelTimerRequest request = call.header(CancelTimerRequest.parser());
+        InvalidRequestException.require(request.getHeldId() > 0, "held_id is above 0");
+        PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        if (partition != null) {
+            partition.submit(
+                    call,
+                    leader -> leader.settle(
+                            call,
+                            leader.leader().decideCancelTimer(request.getHeldId(), leader.nowMs()),
+                            this::answer));
+        }
+    }
+
+    private CancelTimerResponse answer(Cancelled cancelled) {
+        if (cancelled == Cancelled.NOW) {
+            counters.timers().cancelled();
+        }
+        return CancelTimerResponse.newBuilder().setCancelled(cancelled.isSo()).build();
+    }
+}

@@ -1,0 +1,36 @@
+package io.raftmq.broker.request.produce;
+
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.metrics.TransactionCounters;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.proto.EndTransactionRequest;
+import io.raftmq.client.wire.proto.EndTransactionResponse;
+
+/** END_TRANSACTION: commits or rolls back half messages; answered once that is committed. */
+final class EndTransactionHandler implements ApiHandler {
+    private final PartitionLookup partitions;
+    private final TransactionCounters counters;
+
+    EndTransactionHandler(PartitionLookup partitions, TransactionCounters counters) {
+        this.partitions = partitions;
+        this.counters = counters;
+    }
+
+    @Override
+    public void handle(Call call) {
+        EndTransactionRequest request = call.header(EndTransactionRequest.parser());
+        PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        if (partition != null) {
+            partition.submit(
+                    call,
+                    leader -> leader.settle(call, leader.leader().decideEnd(request, leader.nowMs()), results -> {
+                        counters.ended(request, results);
+                        return EndTransactionResponse.newBuilder()
+                                .addAllResults(results)
+                                .build();
+                    }));
+        }
+    }
+}

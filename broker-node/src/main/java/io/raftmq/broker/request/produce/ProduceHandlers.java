@@ -1,0 +1,27 @@
+package io.raftmq.broker.request.produce;
+
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.NodeServices;
+import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.request.common.PartitionServices;
+import io.raftmq.client.wire.ApiKey;
+import java.util.Map;
+
+/** Registers the APIs of producers. */
+public final class ProduceHandlers {
+    private ProduceHandlers() {}
+
+    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, PartitionServices shared) {
+        PartitionLookup lookup = shared.lookup();
+        BrokerCounters counters = node.counters();
+        table.put(
+                ApiKey.PRODUCE,
+                new ProduceHandler(lookup, node.diskAdmits(), shared.flow(), counters, node.monotonicNanos()));
+        table.put(ApiKey.CANCEL_TIMER, new CancelTimerHandler(lookup, counters));
+        table.put(ApiKey.END_TRANSACTION, new EndTransactionHandler(lookup, counters.transactions()));
+        table.put(
+                ApiKey.CHECK_TRANSACTIONS,
+                new CheckTransactionsHandler(lookup, counters.transactions(), node.monotonicNanos()));
+    }
+}

@@ -1,0 +1,113 @@
+package io.raftmq.broker.request.session;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.Session;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.InvalidRequestException;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AuthenticateRequest;
+import io.raftmq.client.wire.proto.AuthenticateResponse;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.client.wire.scram.ScramException;
+import io.raftmq.client.wire.scram.ServerSide;
+import io.raftmq.meta.model.MetadataImage;
+
+/**
+ * AUTHENTICATE: has a client prove that it knows a password. Each connection has one try, and a wrong one is answered late. A
+ * guesser need not wait for that, so the next from his address get their challenge late: guessing takes many connections and
+ * much time.
+ */
+final class AuthenticateHandler implements ApiHandler {
+    static final int LATE_MS = 500;
+    private static final int RETRY_MS = 100;
+
+    private final Access access;
+
+    AuthenticateHandler(Access access) {
+        this.access = access;
+    }
+
+    @Override
+    public void handle(Call call) {
+        String message = call.header(AuthenticateRequest.parser()).getMessage();
+        if (access.mode() == Access.Mode.OFF) {
+            call.fail(
+                    ErrorCode.UNKNOWN_API,
+                    "this node asks nobody who he is, and cannot prove itself either: connect without credentials, or"
+                            + " set access=accept on it");
+            return;
+        }
+        Session session = call.caller().session();
+        ServerSide login = session.login();
+        if (login != null) {
+            prove(call, session, login, message);
+        } else {
+            InvalidRequestException.require(session.isFresh(), "a connection logs in once");
+            challenge(call, session, message);
+        }
+    }
+
+    private void challenge(Call call, Session session, String message) {
+        MetadataImage image = access.image();
+        try {
+            ServerSide login = ServerSide.begin(message, user -> access.verifier(user, image));
+            if (access.canTell(login.user())) {
+                session.proving(login);
+                send(login.challenge(), login.user(), call);
+            } else {
+                session.ended(null);
+                call.fail(Failures.of(ErrorCode.NOT_READY, "the node is starting and knows no users yet", RETRY_MS));
+            }
+        } catch (ScramException e) {
+            session.ended(null);
+            call.fail(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The nodes' key is too long to be guessed, and they must find each other whoever else is at their address. */
+    private void send(String challenge, String user, Call call) {
+        if (access.wrongPasswords().cameLatelyFrom(call.caller().address()) && !user.equals(ClusterKey.USER)) {
+            call.caller().later(LATE_MS, () -> call.answer(answer(challenge)));
+        } else {
+            call.answer(answer(challenge));
+        }
+    }
+
+    private void prove(Call call, Session session, ServerSide login, String message) {
+        try {
+            String proof = login.check(message);
+            session.ended(new Principal(login.user(), login.verifier()));
+            access.counters().loggedIn();
+            call.answer(answer(proof));
+        } catch (ScramException wrong) {
+            session.ended(null);
+            access.wrongPasswords().cameFrom(call.caller().address());
+            call.caller().later(LATE_MS, () -> refuse(call, login));
+        }
+    }
+
+    /** A user or password that is a moment old may not be known here yet; who is unknown waits for that as long as who is known. */
+    private void refuse(Call call, ServerSide login) {
+        if (!call.isOpen()) { // the metadata leader is not asked on behalf of who guesses and goes
+            access.counters().failed(login.user(), call.caller().address());
+            call.abandon();
+            return;
+        }
+        access.newest().whenComplete((image, thrown) -> {
+            if (thrown != null || !access.verifier(login.user(), image).equals(login.verifier())) {
+                call.fail(Failures.of(
+                        ErrorCode.NOT_READY, "this node had not heard of the latest change of users", RETRY_MS));
+            } else {
+                access.counters().failed(login.user(), call.caller().address());
+                call.fail(ErrorCode.UNAUTHENTICATED, "wrong user or password");
+            }
+        });
+    }
+
+    private static AuthenticateResponse answer(String message) {
+        return AuthenticateResponse.newBuilder().setMessage(message).build();
+    }
+}

@@ -1,0 +1,37 @@
+package io.raftmq.broker.request.session;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.PingRequest;
+import io.raftmq.client.wire.proto.PingResponse;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** Registers the APIs that a node serves before it has joined a cluster. */
+public final class SessionHandlers {
+    private SessionHandlers() {}
+
+    public static void register(
+            Map<ApiKey, ApiHandler> table,
+            BrokerConfig config,
+            Supplier<Identity> identity,
+            Access access,
+            IntSupplier featureLevel) {
+        table.put(
+                ApiKey.HANDSHAKE,
+                new HandshakeHandler(identity, featureLevel, config.net().maxFrameBytes()));
+        table.put(ApiKey.PING, SessionHandlers::ping);
+        table.put(ApiKey.AUTHENTICATE, new AuthenticateHandler(access));
+        table.put(ApiKey.INQUIRE, new InquireHandler(identity));
+    }
+
+    private static void ping(Call call) {
+        call.header(PingRequest.parser());
+        call.answer(PingResponse.getDefaultInstance());
+    }
+}

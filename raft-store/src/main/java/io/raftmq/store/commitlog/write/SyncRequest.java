@@ -1,0 +1,4 @@
+package io.raftmq.store.commitlog.write;
+
+/** Wants what was written before to be on the disk, whoever wrote it. */
+public final class SyncRequest extends Request {}
