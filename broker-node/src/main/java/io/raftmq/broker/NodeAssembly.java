@@ -5,7 +5,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ImageWaits;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
@@ -24,7 +24,7 @@ import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.model.HeldLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.quota.Quotas;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
@@ -72,7 +72,7 @@ final class NodeAssembly {
             RaftStore store,
             ScheduledExecutorService timer,
             MetadataService meta,
-            MetaGateway metaForwarder) {}
+            MetadataForwarder metaForwarder) {}
 
     /** The hosted partitions, not started yet. */
     record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
@@ -114,7 +114,7 @@ final class NodeAssembly {
                 () -> System.nanoTime() / 1_000_000,
                 faults));
         Startup.refuseNewAddress(directory.identity(), self, meta.image());
-        MetaGateway metaForwarder = new MetaGateway(
+        MetadataForwarder metaForwarder = new MetadataForwarder(
                 meta, network.links(), config.initialNodes(), config.limits().requestTimeout(), timer);
         return new Storage(self, store, timer, meta, metaForwarder);
     }
@@ -190,7 +190,7 @@ final class NodeAssembly {
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
         MetadataService meta = storage.meta();
         PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
-        EntryReader reader = closing.add(new EntryReader(READERS, counters));
+        BatchReader reader = closing.add(new BatchReader(READERS, counters));
         return new RuntimeServices(
                 config.limits(),
                 PartitionLimits.DEFAULT.with(

@@ -3,7 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.host.DiskWatch;
@@ -14,7 +14,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.partition.model.PartitionLimits;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.runtime.PartitionLoops;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
@@ -112,13 +112,13 @@ class ErasureTest {
                 config.limits(),
                 PartitionLimits.DEFAULT,
                 closing.add(new PartitionLoops(io)),
-                closing.add(new EntryReader(1, counters)),
+                closing.add(new BatchReader(1, counters)),
                 counters,
                 peer -> null,
                 store::medianClockMillis,
                 System::nanoTime,
                 group -> GroupSettings.DEFAULT);
-        MetaGateway gateway = new MetaGateway(
+        MetadataForwarder gateway = new MetadataForwarder(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
         host = closing.add(new PartitionHost(
                 store,

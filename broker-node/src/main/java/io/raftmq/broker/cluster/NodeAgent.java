@@ -43,7 +43,7 @@ public final class NodeAgent {
 
     private final RegisterNodeRequest registration;
     private final int incarnation;
-    private final MetaGateway gateway;
+    private final MetadataForwarder gateway;
     private final ScheduledExecutorService timer;
     private final IntSupplier diskUsedPercent;
     private final LongSupplier metadataIndex;
@@ -64,7 +64,7 @@ public final class NodeAgent {
     public NodeAgent(
             RegisterNodeRequest registration,
             int incarnation,
-            MetaGateway gateway,
+            MetadataForwarder gateway,
             ScheduledExecutorService timer,
             IntSupplier diskUsedPercent,
             LongSupplier metadataIndex,

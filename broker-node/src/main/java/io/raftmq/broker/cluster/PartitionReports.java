@@ -26,13 +26,13 @@ public final class PartitionReports {
 
     private final int nodeId;
     private final LongSupplier epoch;
-    private final MetaGateway gateway;
+    private final MetadataForwarder gateway;
     private final ScheduledExecutorService timer;
     private final Map<GroupId, PartitionReport> waiting = new LinkedHashMap<>();
     private boolean busy;
 
     /** @param epoch of this process's registration; 0 while it has none, and then nothing is sent */
-    public PartitionReports(int nodeId, LongSupplier epoch, MetaGateway gateway, ScheduledExecutorService timer) {
+    public PartitionReports(int nodeId, LongSupplier epoch, MetadataForwarder gateway, ScheduledExecutorService timer) {
         this.nodeId = nodeId;
         this.epoch = epoch;
         this.gateway = gateway;

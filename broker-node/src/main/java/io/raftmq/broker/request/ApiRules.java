@@ -55,8 +55,8 @@ final class ApiRules {
 
     /** A rule; what a user needs is read from the request's header, which its handler does not parse again. */
     record Rule<Q>(
-            Who who, @Nullable Parser<Q> header, @Nullable BiConsumer<Q, Asked> needs) {
-        void check(Call call, Asked asked) {
+            Who who, @Nullable Parser<Q> header, @Nullable BiConsumer<Q, Authorizer> needs) {
+        void check(Call call, Authorizer asked) {
             if (header != null && needs != null) {
                 needs.accept(call.header(header), asked);
             }
@@ -202,7 +202,7 @@ final class ApiRules {
         rule(api, header, (q, asked) -> asked.toConsume(topicUid.applyAsLong(q), group.apply(q), ""));
     }
 
-    private static <Q> void rule(ApiKey api, Parser<Q> header, BiConsumer<Q, Asked> needs) {
+    private static <Q> void rule(ApiKey api, Parser<Q> header, BiConsumer<Q, Authorizer> needs) {
         RULES.put(api, new Rule<>(Who.USER, header, needs));
     }
 

@@ -46,7 +46,7 @@ final class Guard {
         MetadataImage image = access.image();
         Rights rights = session.rights(image);
         if (rights != null) {
-            check(api, rule, call, new Asked(rights, image, session));
+            check(api, rule, call, new Authorizer(rights, image, session));
         } else if (access.mode() == Access.Mode.REQUIRE
                 || !session.isFresh()
                 || rule.who() == Who.KNOWN_ADMINISTRATOR) {
@@ -93,7 +93,7 @@ final class Guard {
         });
     }
 
-    private static void check(ApiKey api, Rule<?> rule, Call call, Asked asked) {
+    private static void check(ApiKey api, Rule<?> rule, Call call, Authorizer asked) {
         Rights rights = asked.rights();
         switch (rule.who()) {
             case ANYBODY -> {}
@@ -144,7 +144,7 @@ final class Guard {
             return false;
         }
         try {
-            check(api, Objects.requireNonNull(ApiRules.of(api)), call, new Asked(rights, image, null));
+            check(api, Objects.requireNonNull(ApiRules.of(api)), call, new Authorizer(rights, image, null));
             return true;
         } catch (InvalidRequestException stillRefused) {
             return false;

@@ -6,7 +6,7 @@ import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.held.Body;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,14 +21,14 @@ final class CarryForward {
     /** How often one pass goes on though it found nothing: there may be millions of bodies. The next one goes on there. */
     private static final int LOOKS = 100;
 
-    private final EntryReader reader;
+    private final BatchReader reader;
     private final TimerCounters counters;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
     private boolean busy;
     private long harvest;
     private int looksLeft;
 
-    CarryForward(EntryReader reader, TimerCounters counters, Consumer<Consumer<LeaderContext>> whileLeading) {
+    CarryForward(BatchReader reader, TimerCounters counters, Consumer<Consumer<LeaderContext>> whileLeading) {
         this.reader = reader;
         this.counters = counters;
         this.whileLeading = whileLeading;

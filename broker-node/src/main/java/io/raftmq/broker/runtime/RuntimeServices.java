@@ -3,7 +3,7 @@ package io.raftmq.broker.runtime;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.PeerAddress;
@@ -31,7 +31,7 @@ public record RuntimeServices(
         BrokerConfig.Limits limits,
         PartitionLimits partitionLimits,
         PartitionLoops loops,
-        EntryReader reader,
+        BatchReader reader,
         BrokerCounters counters,
         Function<PeerAddress, @Nullable LeaderHint> endpoints,
         ToLongBiFunction<Set<PeerAddress>, Long> votersTimeMs,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.runtime.FakeGroup;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionEvents;
@@ -37,7 +37,7 @@ class DeletedGroupsTest {
     private final EventLoops threads = new EventLoops("test", 1);
     private final PartitionLoops loops = new PartitionLoops(threads);
     private final BrokerCounters counters = new BrokerCounters();
-    private final EntryReader reader = new EntryReader(1, counters);
+    private final BatchReader reader = new BatchReader(1, counters);
     private int markers;
     private PartitionRuntime runtime;
     private FakeGroup group;

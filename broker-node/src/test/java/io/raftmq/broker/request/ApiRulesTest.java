@@ -55,7 +55,7 @@ class ApiRulesTest {
     }
 
     /** On a cluster with the topics "orders" (1) and "invoices" (2). */
-    private static Asked asked(NameSet send, NameSet receive, NameSet groups) {
+    private static Authorizer asked(NameSet send, NameSet receive, NameSet groups) {
         User user = new User("billing", ANY, false, send, receive, groups);
         MetadataImage none = MetadataImage.EMPTY;
         PersistentMap<Long, Topic> topics = none.topics();
@@ -76,7 +76,7 @@ class ApiRulesTest {
                 none.quotas(),
                 none.users().with(user.name(), user));
         Rights rights = Objects.requireNonNull(new Principal(user.name(), ANY).in(image));
-        return new Asked(rights, image, null);
+        return new Authorizer(rights, image, null);
     }
 
     private static Topic topic(long uid, String name) {
@@ -85,7 +85,7 @@ class ApiRulesTest {
 
     @Test
     void whoConsumesNeedsTheTopicAndTheGroup() {
-        Asked billing = asked(NameSet.NONE, new NameSet(List.of("orders*")), new NameSet(List.of("billing*")));
+        Authorizer billing = asked(NameSet.NONE, new NameSet(List.of("orders*")), new NameSet(List.of("billing*")));
         ReceiveRequest receive = ReceiveRequest.newBuilder()
                 .setTopicUid(1)
                 .setGroup("billing-eu")
@@ -120,7 +120,7 @@ class ApiRulesTest {
 
     @Test
     void nobodyLearnsTheNamesOfTopicsThatHeMayNotSee() {
-        Asked sender = asked(new NameSet(List.of("orders")), NameSet.NONE, NameSet.NONE);
+        Authorizer sender = asked(new NameSet(List.of("orders")), NameSet.NONE, NameSet.NONE);
         assertThatThrownBy(() -> sender.toReceiveFrom(1)).hasMessageContaining("--receive orders");
         assertThatThrownBy(() -> sender.toReceiveFrom(2))
                 .hasMessageContaining("uid 2")
@@ -132,23 +132,23 @@ class ApiRulesTest {
 
     @Test
     void whoSendsDecidesHisTransactionsAndNotAsAnOperator() {
-        Asked sender = asked(new NameSet(List.of("orders")), NameSet.NONE, NameSet.NONE);
+        Authorizer sender = asked(new NameSet(List.of("orders")), NameSet.NONE, NameSet.NONE);
         EndTransactionRequest end =
                 EndTransactionRequest.newBuilder().setTopicUid(1).build();
         allowed(ApiKey.END_TRANSACTION, end, sender);
         refused(ApiKey.END_TRANSACTION, end.toBuilder().setOperator(true).build(), sender, "--administrator");
     }
 
-    private static void allowed(ApiKey api, Object request, Asked asked) {
+    private static void allowed(ApiKey api, Object request, Authorizer asked) {
         assertThatCode(() -> needs(ApiRules.of(api), request, asked)).doesNotThrowAnyException();
     }
 
-    private static void refused(ApiKey api, Object request, Asked asked, String hint) {
+    private static void refused(ApiKey api, Object request, Authorizer asked, String hint) {
         assertThatThrownBy(() -> needs(ApiRules.of(api), request, asked)).hasMessageContaining(hint);
     }
 
     @SuppressWarnings("unchecked") // each test knows what its api's request is
-    private static <Q> void needs(@Nullable Rule<Q> rule, Object request, Asked asked) {
+    private static <Q> void needs(@Nullable Rule<Q> rule, Object request, Authorizer asked) {
         Objects.requireNonNull(Objects.requireNonNull(rule).needs()).accept((Q) request, asked);
     }
 }

@@ -14,7 +14,7 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.Received;
-import io.raftmq.broker.read.EntryReader;
+import io.raftmq.broker.read.BatchReader;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
@@ -47,7 +47,7 @@ class PartitionRuntimeTest {
     private final EventLoops io = new EventLoops("test", 1);
     private final PartitionLoops loops = new PartitionLoops(io);
     private final BrokerCounters counters = new BrokerCounters();
-    private final EntryReader reader = new EntryReader(1, counters);
+    private final BatchReader reader = new BatchReader(1, counters);
     private volatile long votersTimeMs = System.currentTimeMillis();
     /** Where the monotonic clock stands still; 0 if it runs. */
     private volatile long stoppedNanos;

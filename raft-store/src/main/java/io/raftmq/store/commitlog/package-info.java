@@ -10,7 +10,7 @@
  * <p>The file of a deleted segment is written again, so behind the log's end there may be anything. What belongs to a segment is
  * told by its salt, never by the zeroes around it.
  *
- * <p>One thread at a time writes ({@code LogCore}, guarded by the {@code Pen}), one preallocates, seals and deletes; any thread reads.
+ * <p>One thread at a time writes ({@code LogCore}, guarded by the {@code WriteCombiner}), one preallocates, seals and deletes; any thread reads.
  * All file I/O goes through {@code Disk}, so that tests can cut its power.
  */
 @NullMarked

@@ -38,7 +38,7 @@ final class GroupSnapshots implements SnapshotStorage {
     private final ConfigurationHistory configurations;
     private final Path fetchInto;
     private final Executor pool;
-    private final Whereabouts whereabouts;
+    private final StepExecutor whereabouts;
     private volatile SnapshotMark mark;
     /** What JRaft's next save is given; a mark at or beyond it is durable. */
     private volatile @Nullable GroupConfiguration planned;
@@ -75,7 +75,7 @@ final class GroupSnapshots implements SnapshotStorage {
             SnapshotMark mark,
             Path fetchInto,
             Executor pool,
-            Whereabouts whereabouts) {
+            StepExecutor whereabouts) {
         this.group = group;
         this.address = address;
         this.store = store;

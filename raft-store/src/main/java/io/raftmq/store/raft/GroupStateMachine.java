@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class GroupStateMachine extends StateMachineAdapter {
     private final GroupContext group;
     private final GroupListener listener;
-    private final Whereabouts whereabouts;
+    private final StepExecutor whereabouts;
     private final Delivery delivery;
     private final ResumePoint resume;
     private final Leadership leadership;
@@ -35,7 +35,7 @@ final class GroupStateMachine extends StateMachineAdapter {
     GroupStateMachine(
             GroupContext group,
             GroupListener listener,
-            Whereabouts whereabouts,
+            StepExecutor whereabouts,
             Delivery delivery,
             ResumePoint resume,
             Leadership leadership,

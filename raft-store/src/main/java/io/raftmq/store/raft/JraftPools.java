@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
-import io.raftmq.store.transport.Excess;
+import io.raftmq.store.transport.JraftPatches;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ final class JraftPools {
 
     private static Map<?, ?> map(Class<?> owner, String name, @Nullable Object instance) {
         try {
-            return (Map<?, ?>) Excess.field(owner, name).get(instance);
+            return (Map<?, ?>) JraftPatches.field(owner, name).get(instance);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -82,7 +82,7 @@ final class JraftPools {
                 }) {
                     @Override
                     public void execute(Runnable task) {
-                        if (!Whereabouts.runsNext(task)) {
+                        if (!StepExecutor.runsNext(task)) {
                             super.execute(task);
                         }
                     }

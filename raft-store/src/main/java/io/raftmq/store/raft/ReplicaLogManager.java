@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
-import io.raftmq.store.transport.Excess;
+import io.raftmq.store.transport.JraftPatches;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * for the follower. Here entries that are written and cannot be applied yet are evicted, and read back later.
  */
 final class ReplicaLogManager extends LogManagerImpl {
-    private static final Field OF_NODE = Excess.field(NodeImpl.class, "logManager");
-    private static final Field CACHE = Excess.field(LogManagerImpl.class, "logsInMemory");
-    private static final Field WRITE_LOCK = Excess.field(LogManagerImpl.class, "writeLock");
+    private static final Field OF_NODE = JraftPatches.field(NodeImpl.class, "logManager");
+    private static final Field CACHE = JraftPatches.field(LogManagerImpl.class, "logsInMemory");
+    private static final Field WRITE_LOCK = JraftPatches.field(LogManagerImpl.class, "writeLock");
 
     /** A cache that has not changed for this many ticks holds entries that wait for a quorum. */
     private static final int STALLED_TICKS = 10;

@@ -50,7 +50,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final ConfigurationHistory history;
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
-    private final Whereabouts whereabouts;
+    private final StepExecutor whereabouts;
     private final Place steps;
     private final Delivery delivery;
     private final Node node;
@@ -81,7 +81,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.onStop = onStop;
         this.state = host.state().group(options.id());
         this.log = host.commitLog().group(options.id());
-        this.whereabouts = new Whereabouts(options.loop(), host.pool());
+        this.whereabouts = new StepExecutor(options.loop(), host.pool());
         EventExecutor home = options.loop();
         this.steps = home == null
                 ? whereabouts

@@ -32,13 +32,13 @@ final class SnapshotFetch extends SnapshotCopier {
     private final RemoteFileCopier remote;
     private final Path file;
     private final Executor pool;
-    private final Whereabouts whereabouts;
+    private final StepExecutor whereabouts;
     private final CountDownLatch over = new CountDownLatch(1);
     private volatile @Nullable FetchedSnapshot fetched;
     private volatile boolean cancelled;
     private @Nullable Session session;
 
-    private SnapshotFetch(GroupId group, RemoteFileCopier remote, Path file, Executor pool, Whereabouts whereabouts) {
+    private SnapshotFetch(GroupId group, RemoteFileCopier remote, Path file, Executor pool, StepExecutor whereabouts) {
         this.group = group;
         this.remote = remote;
         this.file = file;
@@ -53,7 +53,7 @@ final class SnapshotFetch extends SnapshotCopier {
             GroupId group,
             Path file,
             Executor pool,
-            Whereabouts whereabouts) {
+            StepExecutor whereabouts) {
         RemoteFileCopier remote = new RemoteFileCopier();
         return remote.init(uri, null, options) ? new SnapshotFetch(group, remote, file, pool, whereabouts) : null;
     }

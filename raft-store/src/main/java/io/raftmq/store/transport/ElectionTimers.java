@@ -11,7 +11,7 @@ import java.lang.reflect.Field;
  * reflection.
  */
 final class ElectionTimers {
-    private static final Field TIMER = Excess.field(NodeImpl.class, "electionTimer");
+    private static final Field TIMER = JraftPatches.field(NodeImpl.class, "electionTimer");
 
     private ElectionTimers() {}
 

@@ -33,7 +33,7 @@ public final class JraftHooks {
     static final List<String> FIELD_USERS = List.of(
             "io.raftmq.store.raft.ReplicaLogManager",
             "io.raftmq.store.transport.ElectionTimers",
-            "io.raftmq.store.transport.Excess",
+            "io.raftmq.store.transport.JraftPatches",
             "io.raftmq.store.transport.PayloadBypass",
             "io.raftmq.store.transport.PreVotes");
 
@@ -94,7 +94,9 @@ public final class JraftHooks {
 
     private static boolean poolsBuffers() {
         try {
-            return Excess.field(Recyclers.class, "MAX_CAPACITY_PER_THREAD").getInt(null) > 0;
+            return JraftPatches.field(Recyclers.class, "MAX_CAPACITY_PER_THREAD")
+                            .getInt(null)
+                    > 0;
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

@@ -30,7 +30,7 @@ final class Overflow {
         waiting.allowCoreThreadTimeOut(true);
         try {
             ThreadPoolExecutor pool = (ThreadPoolExecutor)
-                    Excess.field(RpcUtils.class, "RPC_CLOSURE_EXECUTOR").get(null);
+                    JraftPatches.field(RpcUtils.class, "RPC_CLOSURE_EXECUTOR").get(null);
             pool.setRejectedExecutionHandler((refused, from) -> waiting.execute(refused));
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that log, and the payloads are {@link HeldPayloads held} by the thread meanwhile.
  */
 final class PayloadBypass implements InvocationHandler {
-    private static final Field COMMON_OPTIONS = Excess.field(ReplicatorGroupImpl.class, "commonOptions");
+    private static final Field COMMON_OPTIONS = JraftPatches.field(ReplicatorGroupImpl.class, "commonOptions");
     private static final ThreadLocal<HeldPayloads> HELD = ThreadLocal.withInitial(HeldPayloads::new);
 
     private final LogManager log;

@@ -18,8 +18,8 @@ import java.lang.reflect.Field;
  * section 4.1). JRaft's real vote has no such check.
  */
 final class PreVotes {
-    private static final Field LOG_MANAGER = Excess.field(NodeImpl.class, "logManager");
-    private static final Field LEADER_HEARD = Excess.field(NodeImpl.class, "lastLeaderTimestamp");
+    private static final Field LOG_MANAGER = JraftPatches.field(NodeImpl.class, "logManager");
+    private static final Field LEADER_HEARD = JraftPatches.field(NodeImpl.class, "lastLeaderTimestamp");
 
     private PreVotes() {}
 

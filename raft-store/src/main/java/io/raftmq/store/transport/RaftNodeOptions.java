@@ -76,7 +76,7 @@ public final class RaftNodeOptions extends NodeOptions {
         this.transport = transport;
         this.quiet = transport.hasNodeLiveness();
         setElectionTimeoutMs(STOCK_ELECTION_TIMEOUT_MILLIS);
-        setRaftOptions(Excess.withoutScanner(() -> node));
+        setRaftOptions(JraftPatches.withoutScanner(() -> node));
         setDisableCli(true);
         setSharedElectionTimer(true);
         setSharedVoteTimer(true);
@@ -194,7 +194,7 @@ public final class RaftNodeOptions extends NodeOptions {
         if (!node.init(this)) {
             throw new IllegalStateException("JRaft refuses, its log says why");
         }
-        Excess.cut(node);
+        JraftPatches.cut(node);
         PayloadBypass.install(
                 Objects.requireNonNull(replicators), getRaftOptions().getMaxBodySize());
         if (quiet) {

@@ -20,7 +20,7 @@ import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
-import io.raftmq.store.transport.Excess;
+import io.raftmq.store.transport.JraftPatches;
 import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.RequestGate;
 import java.nio.ByteBuffer;
@@ -239,7 +239,7 @@ class LaggingReplicaTest {
         Node learner = NodeManager.getInstance().get(alone.toString(), Peers.toJraft(b.self));
         assertThat(learner.getLastLogIndex()).isEqualTo(last);
         BallotBox ballots =
-                (BallotBox) Excess.field(NodeImpl.class, "ballotBox").get(learner);
+                (BallotBox) JraftPatches.field(NodeImpl.class, "ballotBox").get(learner);
         assertThat(ballots.getLastCommittedIndex())
                 .as("until a leader tells it")
                 .isZero();

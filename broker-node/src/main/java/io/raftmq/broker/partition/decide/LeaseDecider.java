@@ -5,8 +5,8 @@ import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility.Why;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
-import io.raftmq.broker.partition.model.group.Claim;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.LeaseScope;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.query.MessagePlaces;
@@ -161,7 +161,7 @@ final class LeaseDecider {
 
     private int ack(
             ConsumerGroup group, AckRun run, boolean filtered, List<Run> held, List<OffsetRange> done, long timeMs) {
-        Claim claim = claim(group, run);
+        LeaseScope claim = claim(group, run);
         if (claim == null) {
             return ErrorCode.LEASE_EXPIRED.id();
         }
@@ -184,7 +184,7 @@ final class LeaseDecider {
     }
 
     private int change(ConsumerGroup group, AckRun run, Wish wish, List<Run> changed) {
-        Claim claim = claim(group, run);
+        LeaseScope claim = claim(group, run);
         if (claim == null) {
             return ErrorCode.LEASE_EXPIRED.id();
         }
@@ -200,19 +200,19 @@ final class LeaseDecider {
         return foreign ? ErrorCode.LEASE_EXPIRED.id() : DONE;
     }
 
-    private @Nullable Claim claim(ConsumerGroup group, AckRun run) {
+    private @Nullable LeaseScope claim(ConsumerGroup group, AckRun run) {
         GroupQueue queue = places.queueOf(group.name());
         long end = queue == null ? 0 : queue.end();
         if (group.cursor() == ConsumerGroup.NOT_STARTED || run.getFirstOffset() > end - run.getCount()) {
             return null;
         }
         long most = run.getFirstOffset() + Checks.MAX_MESSAGES; // no receive leases more
-        Claim.Horizon horizon = new Claim.Horizon(
+        LeaseScope.Horizon horizon = new LeaseScope.Horizon(
                 pipeline.firstKnownLease(),
                 pipeline.nextLease(),
                 end,
                 offset -> offset < most && skip.overtook(group, offset));
-        return Claim.of(group, new OffsetRange(run.getFirstOffset(), run.getCount()), run.getLeaseId(), horizon);
+        return LeaseScope.of(group, new OffsetRange(run.getFirstOffset(), run.getCount()), run.getLeaseId(), horizon);
     }
 
     private static void add(long first, int count, List<OffsetRange> ranges) {

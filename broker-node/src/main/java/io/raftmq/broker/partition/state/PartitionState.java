@@ -177,7 +177,7 @@ public final class PartitionState {
         } else if (record instanceof Expire r) {
             leases.expire(r, at, changes);
         } else if (record instanceof HeldRecord r) {
-            HeldChanges.apply(r, this, at, changes);
+            HeldReplay.apply(r, this, at, changes);
         } else if (record instanceof Ack r) {
             leases.ack(r, at, changes);
         } else if (record instanceof ChangeVisibility r) {

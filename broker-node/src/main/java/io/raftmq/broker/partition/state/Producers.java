@@ -1,8 +1,8 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.model.ProducerState;
-import io.raftmq.broker.partition.model.inflight.LastWords;
-import io.raftmq.broker.partition.model.inflight.LastWords.Word;
+import io.raftmq.broker.partition.model.inflight.PendingWrites;
+import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ public interface Producers {
      */
     final class Proposed implements Producers {
         private final Producers applied;
-        private final LastWords<Long, ProducerState> touched = new LastWords<>();
+        private final PendingWrites<Long, ProducerState> touched = new PendingWrites<>();
         private int size;
 
         Proposed(Producers applied) {

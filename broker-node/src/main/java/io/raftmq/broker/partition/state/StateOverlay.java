@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.model.inflight.LastWords;
-import io.raftmq.broker.partition.model.inflight.LastWords.Word;
+import io.raftmq.broker.partition.model.inflight.PendingWrites;
+import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateReader.Visitor;
 import io.raftmq.store.StateWriter;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateOverlay {
     private final StateReader base;
     private final NavigableMap<byte[], Word<byte[]>> written = new TreeMap<>(Arrays::compareUnsigned);
-    private final LastWords<byte[], byte[]> writes = new LastWords<>(written);
+    private final PendingWrites<byte[], byte[]> writes = new PendingWrites<>(written);
     private @Nullable StateWriter out;
 
     StateOverlay(StateReader base) {

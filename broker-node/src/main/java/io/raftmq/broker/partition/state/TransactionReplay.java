@@ -64,7 +64,7 @@ final class TransactionReplay {
     private static long release(long id, boolean commit, PartitionState state, At at, Changes changes) {
         HeldRun taken = state.held.take(id, 1);
         if (taken != null && commit) {
-            return HeldChanges.queue(taken, state, at, changes).baseOffset();
+            return HeldReplay.queue(taken, state, at, changes).baseOffset();
         }
         if (taken != null) {
             state.held.bodies().unpin(taken.body(), taken.count(), state.head.logStart());

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.cluster.ImageWaits;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.metrics.BrokerCounters;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 public record NodeServices(
         BrokerConfig config,
         MetadataService meta,
-        MetaGateway metaForwarder,
+        MetadataForwarder metaForwarder,
         ImageWaits images,
         PeerLinks links,
         Partitions partitions,

@@ -3,7 +3,7 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetaApi;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 final class CreateTopicHandler implements ApiHandler {
     private static final Duration UNTIL_KNOWN_HERE = Duration.ofSeconds(2);
 
-    private final MetaGateway gateway;
+    private final MetadataForwarder gateway;
     private final ImageWaits images;
     private final BrokerConfig.TopicDefaults defaults;
 
-    CreateTopicHandler(MetaGateway gateway, ImageWaits images, BrokerConfig.TopicDefaults defaults) {
+    CreateTopicHandler(MetadataForwarder gateway, ImageWaits images, BrokerConfig.TopicDefaults defaults) {
         this.gateway = gateway;
         this.images = images;
         this.defaults = defaults;

@@ -3,16 +3,16 @@ package io.raftmq.broker.request.metadata;
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.MetaApi;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.request.common.ApiHandler;
 import java.util.concurrent.CompletableFuture;
 
 /** The apis that the metadata group answers: here if this node leads it, else through the one that does. */
 final class MetadataGroupHandler implements ApiHandler {
     private final MetaApi<?, ?> api;
-    private final MetaGateway gateway;
+    private final MetadataForwarder gateway;
 
-    MetadataGroupHandler(MetaApi<?, ?> api, MetaGateway gateway) {
+    MetadataGroupHandler(MetaApi<?, ?> api, MetadataForwarder gateway) {
         this.api = api;
         this.gateway = gateway;
     }

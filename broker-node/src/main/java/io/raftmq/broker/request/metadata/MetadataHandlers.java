@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.cluster.MetaApi;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.wire.ApiKey;
@@ -12,7 +12,7 @@ public final class MetadataHandlers {
     private MetadataHandlers() {}
 
     public static void register(Map<ApiKey, ApiHandler> table, NodeServices node) {
-        MetaGateway forwarder = node.metaForwarder();
+        MetadataForwarder forwarder = node.metaForwarder();
         for (MetaApi<?, ?> api : MetaApi.ALL) {
             MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
             table.put(api.key(), api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler) : handler);

@@ -3,7 +3,7 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.MetaApi;
-import io.raftmq.broker.cluster.MetaGateway;
+import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -33,12 +33,16 @@ import java.util.function.Supplier;
 final class TransferLeaderHandler implements ApiHandler {
     private final Partitions hosted;
     private final Supplier<MetadataImage> image;
-    private final MetaGateway gateway;
+    private final MetadataForwarder gateway;
     private final PeerLinks links;
     private final Duration timeout;
 
     TransferLeaderHandler(
-            Partitions hosted, Supplier<MetadataImage> image, MetaGateway gateway, PeerLinks links, Duration timeout) {
+            Partitions hosted,
+            Supplier<MetadataImage> image,
+            MetadataForwarder gateway,
+            PeerLinks links,
+            Duration timeout) {
         this.hosted = hosted;
         this.image = image;
         this.gateway = gateway;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group's entries: which there are, with their terms, and where they lie. Changed by whoever holds the {@code Pen},
+ * One group's entries: which there are, with their terms, and where they lie. Changed by whoever holds the {@code WriteCombiner},
  * read by any; every method holds the lock for memory work only.
  */
 public final class GroupIndex {

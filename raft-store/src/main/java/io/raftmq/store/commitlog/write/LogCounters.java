@@ -16,7 +16,7 @@ public final class LogCounters {
         this.nextBatch = nextBatch;
     }
 
-    /** Used by whoever holds the {@link Pen}. */
+    /** Used by whoever holds the {@link WriteCombiner}. */
     long nextBatch() {
         return nextBatch++;
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 
 /**
  * One of the log's two streams of segments: the main one, which takes what groups append, and the cold one, which takes
- * relocated entries. Used by whoever holds the {@link Pen}.
+ * relocated entries. Used by whoever holds the {@link WriteCombiner}.
  */
 public final class LogStream {
     private final Sealer sealer;
@@ -17,7 +17,7 @@ public final class LogStream {
     private final LogCounters counters;
     private final WriteBuffer out;
     private final long segmentBytes;
-    /** Changed by whoever holds the {@link Pen}, looked at by those who ask how much is left. */
+    /** Changed by whoever holds the {@link WriteCombiner}, looked at by those who ask how much is left. */
     private volatile SegmentAppender appender;
 
     private long syncedPosition;

@@ -19,7 +19,7 @@ final class RealThreads implements LogThreads {
     private final AtomicInteger appendersMade = new AtomicInteger();
     private final ExecutorService appenders = Executors.newCachedThreadPool(
             task -> new Appender(task, "commitlog-appender-" + appendersMade.incrementAndGet()));
-    private volatile @Nullable Pen writer;
+    private volatile @Nullable WriteCombiner writer;
 
     @Override
     public Executor background() {
@@ -33,14 +33,14 @@ final class RealThreads implements LogThreads {
 
     @Override
     public void start(LogCore core, LogCounters counters) {
-        Pen thread = new Pen(core, counters);
+        WriteCombiner thread = new WriteCombiner(core, counters);
         writer = thread;
         thread.start();
     }
 
     @Override
     public void run(Request request) {
-        Pen thread = writer;
+        WriteCombiner thread = writer;
         if (thread == null) {
             throw new IllegalStateException("the log is not open");
         }
@@ -49,7 +49,7 @@ final class RealThreads implements LogThreads {
 
     @Override
     public void close() {
-        Pen thread = writer;
+        WriteCombiner thread = writer;
         if (thread != null) {
             thread.close();
         }

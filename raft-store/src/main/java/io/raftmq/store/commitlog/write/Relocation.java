@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the live entries of a segment again, to the cold stream, and lets the groups' indexes follow. It never
- * truncates and never changes what a group holds. Used by whoever holds the {@link Pen}, a bounded piece at a time.
+ * truncates and never changes what a group holds. Used by whoever holds the {@link WriteCombiner}, a bounded piece at a time.
  */
 public final class Relocation {
     private static final long BATCH_BYTES = 1 << 20;

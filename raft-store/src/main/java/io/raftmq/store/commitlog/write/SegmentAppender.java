@@ -13,7 +13,7 @@ import io.raftmq.store.commitlog.segment.SegmentContents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes batches at the end of one open segment. Used by whoever holds the {@link Pen}. */
+/** Writes batches at the end of one open segment. Used by whoever holds the {@link WriteCombiner}. */
 public final class SegmentAppender {
     /** A trailer must fit a scan's window. */
     public static final int MAX_RUNS = 16 << 10;

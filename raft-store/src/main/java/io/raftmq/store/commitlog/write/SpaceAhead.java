@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps space ahead of the writer, so that a full disk shows here and not in a write, and a sync has no file to
- * grow. Used by whoever holds the {@link Pen}; the work is done in the background.
+ * grow. Used by whoever holds the {@link WriteCombiner}; the work is done in the background.
  */
 public final class SpaceAhead {
     private final SegmentFiles files;

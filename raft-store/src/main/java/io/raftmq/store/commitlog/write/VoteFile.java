@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The vote journal's file: a header (twice), then batches of records (each batch twice). Rewritten at every start and
- * whenever it is full, as one batch under another name that is then put in place. Written by whoever holds the {@link Pen}.
+ * whenever it is full, as one batch under another name that is then put in place. Written by whoever holds the {@link WriteCombiner}.
  */
 public final class VoteFile implements AutoCloseable {
     public static final String NAME = "votes";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one direct buffer that gathers a batch, so that many records make few writes. It writes whole blocks of the disk:
  * in front stands what the file has of the first one already, behind the end zeroes, as the file has them. Used by
- * whoever holds the {@link Pen}.
+ * whoever holds the {@link WriteCombiner}.
  */
 public final class WriteBuffer {
     private final int block;

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Writes zeroes a step ahead of a log whose syncs are small. A sync of space that was only reserved has the file system's
  * bookkeeping to write as well, which takes about as long as a small write does; behind zeroes only the first sync of a step has.
- * Used by whoever holds the {@link Pen}, between two batches, so zeroes and records never race.
+ * Used by whoever holds the {@link WriteCombiner}, between two batches, so zeroes and records never race.
  */
 public final class ZeroesAhead {
     /** Little enough for the one sync that waits for it. */

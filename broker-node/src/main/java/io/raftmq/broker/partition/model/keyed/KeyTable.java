@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.model.keyed;
 
-import io.raftmq.broker.partition.model.inflight.LastWords;
-import io.raftmq.broker.partition.model.inflight.LastWords.Word;
+import io.raftmq.broker.partition.model.inflight.PendingWrites;
+import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ public interface KeyTable<V extends Forgettable> {
      */
     final class Proposed<V extends Forgettable> implements KeyTable<V> {
         private final Applied<V> applied;
-        private final LastWords<KeyHash, V> touched = new LastWords<>();
+        private final PendingWrites<KeyHash, V> touched = new PendingWrites<>();
         private long size;
         /** All that was due before has been removed: no need to walk over what the storage has left of it. */
         private long removedBeforeMs;

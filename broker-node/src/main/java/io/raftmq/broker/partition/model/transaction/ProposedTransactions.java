@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.model.transaction;
 
-import io.raftmq.broker.partition.model.inflight.LastWords;
-import io.raftmq.broker.partition.model.inflight.LastWords.Word;
+import io.raftmq.broker.partition.model.inflight.PendingWrites;
+import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The transactions as they will be once everything proposed is applied: what proposed entries touched, over the applied ones. */
 public final class ProposedTransactions implements Transactions {
     private final Transactions applied;
-    private final LastWords<Long, Standing> touched = new LastWords<>();
+    private final PendingWrites<Long, Standing> touched = new PendingWrites<>();
     private int size;
     private long forgottenBelow;
 

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class WhereaboutsTest {
+class StepExecutorTest {
     private final DefaultEventExecutor home = new DefaultEventExecutor();
     private final ExecutorService aside = Executors.newSingleThreadExecutor();
-    private final Whereabouts whereabouts = new Whereabouts(home, aside);
+    private final StepExecutor whereabouts = new StepExecutor(home, aside);
 
     @AfterEach
     void end() {
@@ -42,10 +42,10 @@ class WhereaboutsTest {
     void whatAStepAsksForRunsBehindItOnItsLoop() {
         whereabouts.replayed();
         CompletableFuture<Boolean> atHome = new CompletableFuture<>();
-        whereabouts.execute(() -> assertThat(Whereabouts.runsNext(() -> atHome.complete(home.inEventLoop())))
+        whereabouts.execute(() -> assertThat(StepExecutor.runsNext(() -> atHome.complete(home.inEventLoop())))
                 .isTrue());
         assertThat(atHome.join()).isTrue();
-        assertThat(Whereabouts.runsNext(() -> {}))
+        assertThat(StepExecutor.runsNext(() -> {}))
                 .as("no step is being made here")
                 .isFalse();
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What entries in flight said last of each key they touched. What an entry said is let go when it is applied, for then it is
  * found in the applied state: so there are no more words than what is in flight.
  */
-public final class LastWords<K, V> {
+public final class PendingWrites<K, V> {
     /**
      * One key's.
      *
@@ -25,12 +25,12 @@ public final class LastWords<K, V> {
     private final Deque<Touch<K>> touches = new ArrayDeque<>();
     private long ordinal;
 
-    public LastWords() {
+    public PendingWrites() {
         this(new HashMap<>());
     }
 
     /** @param words where they are kept, empty; for who looks through them in an order of its own */
-    public LastWords(Map<K, Word<V>> words) {
+    public PendingWrites(Map<K, Word<V>> words) {
         this.words = words;
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a read barrier was overlooked, and 40 KiB for calls that wait for a thread. There is no setting for either, so they
  * are reached by reflection.
  */
-public final class Excess {
+public final class JraftPatches {
     private static final int CALLBACK_THREADS = 2;
     private static final int CALLBACKS_WAITING = 10_000;
     private static final long IDLE_SECONDS = 10;
@@ -35,7 +35,7 @@ public final class Excess {
      */
     private static final ScheduledExecutorService NO_SCANNER = dropsAll();
 
-    private Excess() {}
+    private JraftPatches() {}
 
     private static ScheduledExecutorService dropsAll() {
         ScheduledExecutorService ended = new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());

@@ -16,8 +16,8 @@ import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
 
 /** What the records of held messages do. What was taken before is passed over, so each message is released once. */
-final class HeldChanges {
-    private HeldChanges() {}
+final class HeldReplay {
+    private HeldReplay() {}
 
     static void apply(HeldRecord record, PartitionState state, At at, Changes changes) {
         HeldMessages held = state.held;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * step without waking a thread, and no step may wait. Aside, on threads that may: while the group replays what its log held at the
  * start or entries that were evicted from memory, while it takes in a state that it fetched, and while its listener has to wait. A group without a home is always aside: its listener may wait, too.
  */
-final class Whereabouts implements Place {
-    private static final ThreadLocal<@Nullable Whereabouts> CURRENT = new ThreadLocal<>();
+final class StepExecutor implements Place {
+    private static final ThreadLocal<@Nullable StepExecutor> CURRENT = new ThreadLocal<>();
 
     private final @Nullable EventExecutor home;
     private final Executor aside;
@@ -22,14 +22,14 @@ final class Whereabouts implements Place {
     private volatile long evictedIndex;
     private volatile long appliedIndex;
 
-    Whereabouts(@Nullable EventExecutor home, Executor aside) {
+    StepExecutor(@Nullable EventExecutor home, Executor aside) {
         this.home = home;
         this.aside = aside;
     }
 
     /** Has {@code task} run behind the step that the calling thread is making, if it is a home loop. */
     static boolean runsNext(Runnable task) {
-        Whereabouts here = CURRENT.get();
+        StepExecutor here = CURRENT.get();
         return here != null && here.runAtHome(task);
     }
 

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * the disk, so it is done by a few threads of its own and never on a loop. Their queue is bounded; beyond it answers are
  * BUSY. Thread-safe.
  */
-public final class EntryReader implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(EntryReader.class);
+public final class BatchReader implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchReader.class);
     private static final int QUEUE = 8_192;
     private static final int RETRY_MS = 20;
     private static final int RETRY_DAMAGED_MS = 1_000;
@@ -45,7 +45,7 @@ public final class EntryReader implements AutoCloseable {
     private final ThreadPoolExecutor threads;
     private final BrokerCounters counters;
 
-    public EntryReader(int threadCount, BrokerCounters counters) {
+    public BatchReader(int threadCount, BrokerCounters counters) {
         this.counters = counters;
         this.threads = new ThreadPoolExecutor(
                 threadCount,

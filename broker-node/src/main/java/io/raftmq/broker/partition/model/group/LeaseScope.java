@@ -12,8 +12,8 @@ import java.util.function.LongPredicate;
  *     no later lease has taken; none in lanes, whose leases are committed before anyone gets them
  * @param foreign whether some of the range belongs to a later lease or to nobody the id could stand for
  */
-public record Claim(List<Run> held, List<OffsetRange> lost, boolean foreign) {
-    public Claim {
+public record LeaseScope(List<Run> held, List<OffsetRange> lost, boolean foreign) {
+    public LeaseScope {
         held = List.copyOf(held);
         lost = List.copyOf(lost);
     }
@@ -32,9 +32,9 @@ public record Claim(List<Run> held, List<OffsetRange> lost, boolean foreign) {
      * Judges {@code leaseId} over {@code range}. What is below the cursor, or overtook it, and is in no run was acked before,
      * and is neither held nor foreign: acking it again is fine.
      */
-    public static Claim of(ConsumerGroup group, OffsetRange range, long leaseId, Horizon horizon) {
+    public static LeaseScope of(ConsumerGroup group, OffsetRange range, long leaseId, Horizon horizon) {
         if (leaseId < group.leaseFloor() || leaseId >= horizon.nextLease() || range.end() > horizon.endOffset()) {
-            return new Claim(List.of(), List.of(), true);
+            return new LeaseScope(List.of(), List.of(), true);
         }
         boolean mayBeLost = leaseId < horizon.firstKnownLease();
         List<Run> held = new ArrayList<>();
@@ -53,7 +53,7 @@ public record Claim(List<Run> held, List<OffsetRange> lost, boolean foreign) {
             unseen = Math.max(unseen, part.end());
         }
         foreign |= unseen(unseen, range.end(), horizon, mayBeLost, lost);
-        return new Claim(held, lost, foreign);
+        return new LeaseScope(held, lost, foreign);
     }
 
     /** What lies in [from, to) is beyond the cursor and not outstanding; answers whether it is nobody's. */

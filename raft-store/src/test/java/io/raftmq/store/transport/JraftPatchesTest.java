@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-class ExcessTest {
+class JraftPatchesTest {
     private static final int GROUPS = 100;
 
     private final AtomicInteger made = new AtomicInteger();

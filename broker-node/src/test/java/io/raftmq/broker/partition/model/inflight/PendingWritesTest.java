@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LastWordsTest {
+class PendingWritesTest {
     private static final int KEYS = 20;
     private static final int IN_FLIGHT = 5;
 
@@ -18,7 +18,7 @@ class LastWordsTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void areThoseOfTheEntriesInFlight(long seed) {
         Random random = new Random(seed);
-        LastWords<Integer, String> words = new LastWords<>();
+        PendingWrites<Integer, String> words = new PendingWrites<>();
         Map<Long, Map<Integer, @Nullable String>> saidBy = new HashMap<>();
         long applied = 0;
         for (long entry = 1; entry <= 500; entry++) {
@@ -42,16 +42,16 @@ class LastWordsTest {
     }
 
     private static void check(
-            LastWords<Integer, String> words,
+            PendingWrites<Integer, String> words,
             Map<Long, Map<Integer, @Nullable String>> saidBy,
             long applied,
             long last,
             String when) {
-        Map<Integer, LastWords.Word<String>> expected = new HashMap<>();
+        Map<Integer, PendingWrites.Word<String>> expected = new HashMap<>();
         for (long entry = applied + 1; entry <= last; entry++) {
             long by = entry;
             Map<Integer, @Nullable String> said = saidBy.getOrDefault(entry, Map.of());
-            said.forEach((key, value) -> expected.put(key, new LastWords.Word<>(by, value)));
+            said.forEach((key, value) -> expected.put(key, new PendingWrites.Word<>(by, value)));
         }
         assertThat(words.size()).as(when).isEqualTo(expected.size());
         for (int key = 0; key < KEYS; key++) {

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * nobody leads it tries again, and a node that is frozen, answers nothing and says nothing, is left as soon as this one hears
  * of another leader. Thread-safe.
  */
-public final class MetaGateway {
+public final class MetadataForwarder {
     private static final int RETRY_MS = 50;
 
     private final MetadataService meta;
@@ -36,7 +36,7 @@ public final class MetaGateway {
      * @param timeout the longest a request waits
      * @param timer runs the next try
      */
-    public MetaGateway(
+    public MetadataForwarder(
             MetadataService meta,
             PeerLinks links,
             List<NodeEndpoint> initialNodes,

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A leader that is frozen takes requests and never answers; the others have elected another meanwhile. */
 @Timeout(60)
-class MetaGatewayTest {
+class MetadataForwarderTest {
     private static final int FROZEN = 1;
     private static final int SELF = 2;
     private static final Duration LONG = Duration.ofHours(1);
@@ -47,7 +47,7 @@ class MetaGatewayTest {
     private final PeerLinks links = new PeerLinks(SELF, PortTls.off(), loops);
     private final Elections elections = new Elections();
 
-    MetaGatewayTest() throws IOException {}
+    MetadataForwarderTest() throws IOException {}
 
     @AfterEach
     void close() throws IOException {
@@ -99,13 +99,13 @@ class MetaGatewayTest {
         }
     }
 
-    private MetaGateway gateway(Duration timeout) {
+    private MetadataForwarder gateway(Duration timeout) {
         return gateway(frozen.getLocalPort(), timeout);
     }
 
-    private MetaGateway gateway(int port, Duration timeout) {
+    private MetadataForwarder gateway(int port, Duration timeout) {
         NodeEndpoint node = new NodeEndpoint(FROZEN, "127.0.0.1", port, port);
-        return new MetaGateway(elections, links, List.of(node), timeout, timer);
+        return new MetadataForwarder(elections, links, List.of(node), timeout, timer);
     }
 
     /** A metadata group without content, whose leader the test says. */

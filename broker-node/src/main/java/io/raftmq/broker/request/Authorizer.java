@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param session remembers the last topics that were found right; null where nothing is to be remembered
  */
-record Asked(Rights rights, MetadataImage image, @Nullable Session session) {
+record Authorizer(
+        Rights rights, MetadataImage image, @Nullable Session session) {
     private static final String DEAD_LETTERS = "%DLQ%";
 
     void toSendTo(long topicUid) {

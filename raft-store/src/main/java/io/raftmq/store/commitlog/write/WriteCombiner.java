@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Each caller waits for its request, so the queue is never longer than there are callers.
  */
-final class Pen implements Submitter, AutoCloseable {
+final class WriteCombiner implements Submitter, AutoCloseable {
     private static final long SYNC_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long RECLAIM_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -40,7 +40,7 @@ final class Pen implements Submitter, AutoCloseable {
     /** @param writes whether the caller may write itself */
     private record Waiting(Request request, boolean writes) {}
 
-    Pen(LogCore core, LogCounters counters) {
+    WriteCombiner(LogCore core, LogCounters counters) {
         this.core = core;
         this.counters = counters;
         this.thread = new Thread(this::loop, "commitlog-writer");
