@@ -1,4 +1,4 @@
-package io.raftmq.chaos.house;
+package io.raftmq.chaos.architecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
