@@ -15,6 +15,7 @@ import io.raftmq.client.wire.proto.RaftmqBatch;
 import io.raftmq.client.wire.proto.RaftmqClaims;
 import io.raftmq.client.wire.proto.RaftmqDeadletter;
 import io.raftmq.client.wire.proto.RaftmqFilter;
+import io.raftmq.client.wire.proto.RaftmqForward;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqRetry;
@@ -54,6 +55,7 @@ final class ProtobufSamples {
                         RaftmqModes.getDescriptor(),
                         RaftmqRetry.getDescriptor(),
                         RaftmqScrub.getDescriptor(),
+                        RaftmqForward.getDescriptor(),
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqMeta.getDescriptor())
