@@ -69,7 +69,7 @@ public interface Admin {
 
     /**
      * Sends dead letters to their group again, to no other: each message is delivered as if for the first time, and is no
-     * dead letter any more. One at a time of both, however leaders change meanwhile.
+     * dead letter any more. One at a time of both, however leaders change meanwhile. Its time to live no longer applies.
      *
      * @return how many; those do not count that were taken by an attempt of this call whose answer was lost
      */
@@ -175,7 +175,8 @@ public interface Admin {
      * @return false if there was nothing to do: the group has not come to the message yet, or it waits its turn behind
      *     others of its message group
      * @throws IllegalArgumentException if the id is that of a held message
-     * @throws RaftMqException MESSAGE_LEASED if a member has it now; MESSAGE_GONE if retention has passed it;
+     * @throws RaftMqException MESSAGE_LEASED if a member has it now; MESSAGE_GONE if retention has passed it, or if it
+     *     has expired and the group has not reached it (otherwise its time to live no longer applies);
      *     UNKNOWN_GROUP if the group has received nothing in the partition; WRONG_GROUP_MODE; OFFSET_OUT_OF_RANGE;
      *     UNKNOWN_TOPIC
      */

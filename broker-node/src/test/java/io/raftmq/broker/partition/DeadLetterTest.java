@@ -82,14 +82,14 @@ class DeadLetterTest {
     }
 
     @Test
-    void aResentLetterWhoseTimeToLiveIsOverLetsGoOfItsBytes() {
+    void aResentLetterWhoseTimeToLiveIsOverLetsGoOfItsBytesOnceAcked() {
         p.committed(p.leader.decideProduce(TestBatches.with(List.of(TestBatches.ttl(60_000))), p.now));
         long index = p.index;
         fail(receiveOne(), request -> request.setReject(true));
         assertThat(p.committed(p.leader.decideResend(GROUP, List.of(0L), p.now)))
                 .isEqualTo(1);
         p.now += 60_000;
-        assertThat(p.receive(1).leases()).isEmpty();
+        p.ack(0, 1, receiveOne().leaseId());
         assertThat(outstanding()).isZero();
 
         p.produce(1);

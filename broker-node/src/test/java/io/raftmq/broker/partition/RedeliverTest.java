@@ -12,9 +12,12 @@ import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One message, once more, for one group. */
 class RedeliverTest {
@@ -204,5 +207,55 @@ class RedeliverTest {
         assertThat(receiveOne().firstOffset()).isZero();
         p.ack(1, 1, second.leaseId());
         assertThat(receiveOne().firstOffset()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resent", "dead", "acked", "waiting", "expired"})
+    void whatAnOperatorSendsAgainOutlivesItsTimeToLive(String state) {
+        p.committed(p.leader.decideProduce(TestBatches.with(List.of(TestBatches.ttl(3_000))), p.now));
+        LeasedRun first = receiveOne();
+        if (state.equals("acked")) {
+            p.ack(0, 1, first.leaseId());
+        } else {
+            fail(first, state.equals("resent") || state.equals("dead"));
+        }
+        p.now += 100_000;
+        if (state.equals("expired")) {
+            assertThat(p.receive(1).expired()).isEqualTo(1);
+        }
+        if (state.equals("resent")) {
+            assertThat(p.committed(p.leader.decideResend(GROUP, List.of(0L), p.now)))
+                    .isEqualTo(1);
+        } else {
+            assertThat(p.committed(redeliver(0))).isTrue();
+        }
+        p.reload();
+        p.leaderChange();
+        fail(receiveOne(), false);
+        p.now += 100_000;
+        p.leaderChange();
+        LeasedRun retry = receiveOne();
+        assertThat(retry.attempt()).isEqualTo(2);
+        p.ack(0, 1, retry.leaseId());
+        assertThat(place(0)).isEqualTo(Place.ACKED);
+    }
+
+    @Test
+    void onlyTheRedeliveredMessageOfABatchOutlivesItsTimeToLive() {
+        p.committed(p.leader.decideProduce(TestBatches.with(Collections.nCopies(3, TestBatches.ttl(3_000))), p.now));
+        fail(p.receive(3).leases().get(0), false);
+        p.now += 100_000;
+        assertThat(p.committed(redeliver(1))).isTrue();
+        Received received = p.receive(10);
+        assertThat(received.leases()).extracting(LeasedRun::firstOffset).containsExactly(1L);
+        assertThat(received.expired()).isEqualTo(2);
+    }
+
+    @Test
+    void anExpiredMessageThatTheGroupHasNotReachedIsRefused() {
+        p.receive(1);
+        p.committed(p.leader.decideProduce(TestBatches.with(List.of(TestBatches.ttl(3_000))), p.now));
+        p.now += 3_000;
+        p.refused(redeliver(0), ErrorCode.MESSAGE_GONE);
     }
 }

@@ -59,7 +59,7 @@ final class DuePlan {
     private boolean hasExpired(ConsumerGroup group, OffsetRange range) {
         for (long offset = range.first(); offset < range.end(); offset++) {
             QueueEntry batch = places.floor(group, offset);
-            if (batch != null && isExpired(batch, queue.traits(batch), offset)) {
+            if (batch != null && isExpired(group, batch, queue.traits(batch), offset)) {
                 return true;
             }
         }
@@ -82,8 +82,8 @@ final class DuePlan {
             long end = Math.min(to, batch.endOffset());
             BatchTraits traits = queue.traits(batch);
             long alike = offset;
-            boolean over = isExpired(batch, traits, offset);
-            while (alike < end && isExpired(batch, traits, alike) == over) {
+            boolean over = isExpired(group, batch, traits, offset);
+            while (alike < end && isExpired(group, batch, traits, alike) == over) {
                 alike++;
             }
             if (over) {
@@ -102,8 +102,11 @@ final class DuePlan {
         return taken;
     }
 
-    private boolean isExpired(QueueEntry batch, BatchTraits traits, long offset) {
-        return !traits.isNone() && delivery.isExpired(batch, traits.get((int) (offset - batch.baseOffset())));
+    /** A message that is still in the queue is kept by its group only if an operator sent it again: that one never expires. */
+    private boolean isExpired(ConsumerGroup group, QueueEntry batch, BatchTraits traits, long offset) {
+        return !traits.isNone()
+                && delivery.isExpired(batch, traits.get((int) (offset - batch.baseOffset())))
+                && group.kept(offset) == null;
     }
 
     List<OffsetRange> again() {

@@ -109,7 +109,7 @@ public final class PartitionLeader {
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
         claim = new ClaimDecider(pipeline);
-        redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories);
+        redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }
 
     /** The term to propose with. */

@@ -1,20 +1,23 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.StoryRecord.Redeliver;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings one message to one shared group once more, as if it had never been delivered, whether it is done with, a dead
  * letter, or waits for its next delivery. What a member has, or what is not stored any more, is refused; what comes anyway
  * is left alone. Of a lane, a message that waits keeps its place; one that was done with comes outside of the order, as
- * resent dead letters do.
+ * resent dead letters do. Like those, it is exempt from its time to live, for which the group keeps its place.
  */
 final class RedeliverDecider {
     private static final int IN_FLIGHT_RETRY_MS = 50;
@@ -26,6 +29,7 @@ final class RedeliverDecider {
     private final DeadLetterDecider deadLetters;
     private final FailureDecider failures;
     private final MessageStories stories;
+    private final MessagePlaces places;
 
     RedeliverDecider(
             Pipeline pipeline,
@@ -33,7 +37,9 @@ final class RedeliverDecider {
             GroupOpener opener,
             DeadLetterDecider deadLetters,
             FailureDecider failures,
-            MessageStories stories) {
+            MessageStories stories,
+            MessagePlaces places) {
+        this.places = places;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
@@ -79,7 +85,14 @@ final class RedeliverDecider {
                             + ") has the message until " + run.deadlineMs() + ", group time in ms",
                     0);
         }
-        return run.isParked() ? pipeline.afterAll(false) : offer(record, time);
+        if (!run.isParked()) {
+            return offer(group, record, time);
+        }
+        Keep exemption = exemption(group, record.offset());
+        if (exemption != null) {
+            pipeline.append(exemption, time);
+        }
+        return pipeline.afterAll(false);
     }
 
     /** The message is not outstanding: not reached yet, done with, or a dead letter. */
@@ -89,7 +102,13 @@ final class RedeliverDecider {
                     ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + offset + " is above " + applied.head.endOffset(), 0);
         }
         if (!stories.isReached(group, offset)) {
-            return pipeline.afterAll(false);
+            return stories.isOver(stories.traits(offset), offset, time)
+                    ? refuse(
+                            ErrorCode.MESSAGE_GONE,
+                            "the time to live of the message at offset " + offset + " is over and group " + group.name()
+                                    + " has not reached it; redeliver it once the group has passed it",
+                            0)
+                    : pipeline.afterAll(false);
         }
         Letter letter = deadLetters.letterOf(group, offset);
         if (deadLetters.isArriving(group, offset)
@@ -106,15 +125,24 @@ final class RedeliverDecider {
                     FULL_RETRY_MS);
         }
         Redeliver record = new Redeliver(group.number(), id, offset, letter);
-        Decision<Boolean> offered = offer(record, time);
+        Decision<Boolean> offered = offer(group, record, time);
         if (letter != null && offered instanceof Decision.Await<Boolean> await) {
             deadLetters.leave(group, List.of(letter), await.entry());
         }
         return offered;
     }
 
-    private Decision<Boolean> offer(Redeliver record, long time) {
-        return new Decision.Await<>(pipeline.append(record, time), true);
+    private Decision<Boolean> offer(ConsumerGroup group, Redeliver record, long time) {
+        Keep exemption = record.letter() == null ? exemption(group, record.offset()) : null;
+        return new Decision.Await<>(
+                exemption == null ? pipeline.append(record, time) : pipeline.append(record, exemption, time), true);
+    }
+
+    /** The record that exempts a message from its time to live; null if it has none or is exempt already. */
+    private @Nullable Keep exemption(ConsumerGroup group, long offset) {
+        return stories.traits(offset).hasTtl() && group.kept(offset) == null
+                ? new Keep(group.number(), places.places(group, offset, offset + 1))
+                : null;
     }
 
     private static Decision<Boolean> refuse(ErrorCode code, String message, int retryAfterMs) {

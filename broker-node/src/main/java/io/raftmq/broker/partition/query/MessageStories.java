@@ -173,7 +173,7 @@ public final class MessageStories {
     }
 
     /** The traits of a message in the queue; none are known of others. */
-    MessageTraits traits(long offset) {
+    public MessageTraits traits(long offset) {
         QueueEntry entry = queue.floor(offset);
         return entry == null ? MessageTraits.PLAIN : queue.traits(entry).get((int) (offset - entry.baseOffset()));
     }
@@ -206,7 +206,8 @@ public final class MessageStories {
         return beginning != null && offset < beginning.offset() ? Place.SKIPPED : Place.DONE;
     }
 
-    private boolean isOver(MessageTraits traits, long offset, long timeMs) {
+    /** Whether the time to live of a message in the queue is over at that time. */
+    public boolean isOver(MessageTraits traits, long offset, long timeMs) {
         QueueEntry entry = queue.floor(offset);
         return entry != null && traits.ttlMs() != MessageRecord.UNSET && timeMs - entry.storeTimeMs() >= traits.ttlMs();
     }

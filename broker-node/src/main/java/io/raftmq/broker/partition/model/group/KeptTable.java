@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where those of a group's outstanding messages lie that outlive their place in the queue: retention passed them, or they
- * came back from the dead letter queue. Disjoint parts, by offset; no more than the group has messages outstanding.
+ * came back from the dead letter queue or were redelivered with a time to live. None of them expires. Disjoint parts, by offset; no more than the group has messages outstanding.
  */
 final class KeptTable {
     private final TreeMap<Long, Kept> byOffset = new TreeMap<>();
