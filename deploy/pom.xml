@@ -29,7 +29,8 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Every jar the scripts need, in target/lib. The scripts build when a source is newer than the file "built". -->
+            <!-- target/lib: the server and the CLI. target/suite: the chaos suite, which only the demos and tests use.
+                 The scripts build when a source is newer than the file "built". -->
             <id>lib</id>
             <phase>package</phase>
             <goals>
@@ -43,6 +44,9 @@
                     <name name="*.jar" />
                   </restrict>
                 </copy>
+                <move todir="${project.build.directory}/suite">
+                  <fileset dir="${project.build.directory}/lib" includes="chaos-tests-*.jar" />
+                </move>
                 <touch file="${project.build.directory}/built" />
               </target>
             </configuration>

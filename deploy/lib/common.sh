@@ -4,6 +4,8 @@ DEPLOY_DIR=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 REPOSITORY_DIR=$(dirname "$DEPLOY_DIR")
 # An installation without sources sets this to where its jars are.
 RAFTMQ_LIB=${RAFTMQ_LIB:-$DEPLOY_DIR/target/lib}
+# The chaos suite's jar (quickstart, example shop, fault injection) is kept off the server's class path.
+RAFTMQ_SUITE=${RAFTMQ_SUITE:-$DEPLOY_DIR/target/suite}
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$1" >&2
@@ -45,7 +47,7 @@ ensure_built() {
   command -v mvn >/dev/null || fail "the jars must be built and there is no mvn on the PATH: install Maven 3.8 or newer"
   echo "Building RaftMQ (the first time takes some minutes, mostly downloads) ..." >&2
   # Deleted first: a node that runs keeps the jars it has open, where writing into them would crash it.
-  rm -f "$RAFTMQ_LIB"/*.jar
+  rm -f "$RAFTMQ_LIB"/*.jar "$DEPLOY_DIR"/target/suite/*.jar
   (cd "$REPOSITORY_DIR" && mvn -B -q -Dmaven.test.skip=true -Dmaven.artifact.threads=12 package >&2) || fail "the build failed; its messages are above"
 }
 
@@ -67,4 +69,14 @@ jvm_command() {
   # Split on purpose: the variable holds several flags.
   # shellcheck disable=SC2206
   JVM+=(${RAFTMQ_JVM_OPTS:-} -cp "$RAFTMQ_LIB/*")
+}
+
+# Replaces this process with a main class of the chaos suite. usage: exec_suite CLASS [ARGUMENT...]
+exec_suite() {
+  compgen -G "$RAFTMQ_SUITE/chaos-tests-*.jar" >/dev/null ||
+    fail "no chaos-tests jar in $RAFTMQ_SUITE: copy deploy/target/suite from the build there, or set RAFTMQ_SUITE"
+  jvm_command
+  JVM[${#JVM[@]} - 1]+=":$RAFTMQ_SUITE/*"
+  exec "${JVM[@]}" -Draftmq.deploy="$DEPLOY_DIR" \
+    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR "$@"
 }

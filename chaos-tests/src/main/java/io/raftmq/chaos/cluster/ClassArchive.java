@@ -24,7 +24,7 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** The class path of a broker: as this JVM's own, without directories if all that a broker needs is in jars. */
+    /** The class path of a broker: this JVM's own without the suite's jar, and without directories if the broker is in a jar. */
     static String brokerClassPath(String own) {
         List<String> entries = Arrays.asList(own.split(File.pathSeparator));
         boolean brokerInDirectory = entries.stream()
@@ -33,6 +33,7 @@ public final class ClassArchive {
                 ? own
                 : entries.stream()
                         .filter(entry -> !Files.isDirectory(Path.of(entry)))
+                        .filter(entry -> !new File(entry).getName().startsWith("chaos-tests-"))
                         .collect(Collectors.joining(File.pathSeparator));
     }
 

@@ -59,8 +59,7 @@ final class ArchitectureTest {
     static final ArchRule NO_CYCLES_BETWEEN_PACKAGE_TREES = slices().matching("io.raftmq.(*).(*)..")
             .that(describe(
                     "are not the store's",
-                    slice -> !slice.getNamePart(1).equals("store")
-                            && !slice.getNamePart(1).equals("chaos")))
+                    slice -> !slice.getNamePart(1).equals("store")))
             .should()
             .beFreeOfCycles();
 
@@ -175,6 +174,25 @@ final class ArchitectureTest {
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(System.class, "nanoTime");
+
+    /** Checkers see only histories, and neither faults nor workloads know of each other. */
+    @ArchTest
+    static final ArchRule CHAOS_SUITE_LAYERS = CompositeArchRule.of(forbid("chaos.history", "chaos.checker", "chaos.cluster", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
+            .and(forbid("chaos.checker", "chaos.cluster", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
+            .and(forbid("chaos.cluster", "chaos.history", "chaos.checker", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
+            .and(forbid("chaos.fault", "chaos.checker", "chaos.workload", "chaos.scenario", "client.."))
+            .and(forbid("chaos.workload", "chaos.fault", "chaos.scenario"))
+            .and(forbid("chaos.network", "chaos.cluster", "chaos.history", "chaos.fault", "chaos.nemesis", "client.."))
+            .and(forbid("chaos.nemesis", "chaos.checker", "chaos.workload", "chaos.soak", "chaos.report", "chaos.scenario"))
+            .and(forbid("chaos.report", "chaos.cluster", "chaos.network", "chaos.scenario", "client.."));
+
+    @ArchTest
+    static final ArchRule CHECKERS_DO_NO_IO = noClasses()
+            .that()
+            .resideInAPackage("io.raftmq.chaos.checker")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("java.io", "java.nio..", "java.net");
 
     @ArchTest
     static final ArchRule THE_EXAMPLE_SHOP_USES_ONLY_THE_PUBLIC_API = noClasses()
