@@ -536,6 +536,8 @@
                 <systemPropertyVariables>
                   <log.crashes>200000</log.crashes>
                   <state.damages>2000</state.damages>
+                  <state.steps>10000</state.steps>
+                  <planted.all>true</planted.all>
                   <fuzz.percent>100</fuzz.percent>
                   <raft.sim.histories>1000</raft.sim.histories>
                 </systemPropertyVariables>

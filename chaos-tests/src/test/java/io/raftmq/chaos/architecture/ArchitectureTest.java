@@ -57,9 +57,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES_BETWEEN_PACKAGE_TREES = slices().matching("io.raftmq.(*).(*)..")
-            .that(describe(
-                    "are not the store's",
-                    slice -> !slice.getNamePart(1).equals("store")))
+            .that(describe("are not the store's", slice -> !slice.getNamePart(1).equals("store")))
             .should()
             .beFreeOfCycles();
 
@@ -177,13 +175,29 @@ final class ArchitectureTest {
 
     /** Checkers see only histories, and neither faults nor workloads know of each other. */
     @ArchTest
-    static final ArchRule CHAOS_SUITE_LAYERS = CompositeArchRule.of(forbid("chaos.history", "chaos.checker", "chaos.cluster", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
-            .and(forbid("chaos.checker", "chaos.cluster", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
-            .and(forbid("chaos.cluster", "chaos.history", "chaos.checker", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
+    static final ArchRule CHAOS_SUITE_LAYERS = CompositeArchRule.of(forbid(
+                    "chaos.history",
+                    "chaos.checker",
+                    "chaos.cluster",
+                    "chaos.fault",
+                    "chaos.workload",
+                    "chaos.scenario",
+                    "client.."))
+            .and(forbid(
+                    "chaos.checker", "chaos.cluster", "chaos.fault", "chaos.workload", "chaos.scenario", "client.."))
+            .and(forbid(
+                    "chaos.cluster",
+                    "chaos.history",
+                    "chaos.checker",
+                    "chaos.fault",
+                    "chaos.workload",
+                    "chaos.scenario",
+                    "client.."))
             .and(forbid("chaos.fault", "chaos.checker", "chaos.workload", "chaos.scenario", "client.."))
             .and(forbid("chaos.workload", "chaos.fault", "chaos.scenario"))
             .and(forbid("chaos.network", "chaos.cluster", "chaos.history", "chaos.fault", "chaos.nemesis", "client.."))
-            .and(forbid("chaos.nemesis", "chaos.checker", "chaos.workload", "chaos.soak", "chaos.report", "chaos.scenario"))
+            .and(forbid(
+                    "chaos.nemesis", "chaos.checker", "chaos.workload", "chaos.soak", "chaos.report", "chaos.scenario"))
             .and(forbid("chaos.report", "chaos.cluster", "chaos.network", "chaos.scenario", "client.."));
 
     @ArchTest

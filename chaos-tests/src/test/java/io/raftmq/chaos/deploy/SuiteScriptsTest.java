@@ -1,8 +1,26 @@
 package io.raftmq.chaos.deploy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of {@code deploy} without sources: the suite's scripts find their jar, and the server does not see it. */
 @Tag("cluster")
@@ -44,7 +62,9 @@ class SuiteScriptsTest {
 
     @Test
     void aMissingSuiteIsNamed(@TempDir Path empty) throws Exception {
-        Script run = Script.run(Map.of("RAFTMQ_SUITE", empty.toString()), deploy.resolve("quickstart").toString());
+        Script run = Script.run(
+                Map.of("RAFTMQ_SUITE", empty.toString()),
+                deploy.resolve("quickstart").toString());
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.output()).contains("no chaos-tests jar in " + empty);
     }
@@ -54,15 +74,20 @@ class SuiteScriptsTest {
         Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho \"$*\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Script run = Script.run(Map.of("JAVA_HOME", home.toString()), deploy.resolve("raftmq").toString(), "server");
+        Script run = Script.run(
+                Map.of("JAVA_HOME", home.toString()), deploy.resolve("raftmq").toString(), "server");
         assertThat(run.output()).contains("-cp " + deploy.toRealPath() + "/target/lib/* io.raftmq.broker.Main");
     }
 
     private static void writeJar(Path jar, List<Path> classPath) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH,
-                classPath.stream().map(entry -> entry.toUri().toString()).collect(Collectors.joining(" ")));
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        classPath.stream()
+                                .map(entry -> entry.toUri().toString())
+                                .collect(Collectors.joining(" ")));
         Files.createDirectories(jar.getParent());
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
     }

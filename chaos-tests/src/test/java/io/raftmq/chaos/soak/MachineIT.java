@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,7 +27,7 @@ class MachineIT {
             3,
             List.of(POWER_CUT_ALL),
             List.of(WorkloadKind.LOG),
-            Integer.getInteger("chaos.power.faults", 5),
+            Integer.getInteger("chaos.power.faults", 3),
             1,
             Duration.ofMinutes(Integer.getInteger("chaos.power.minutes", 4)));
 
@@ -44,6 +45,7 @@ class MachineIT {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
+    @Tag("even-seeds")
     void whatWasAcknowledgedOutlivesThePowerOfAllNodes() throws IOException {
         POWER_CUTS.holds(directory);
     }

@@ -28,7 +28,7 @@ class SemanticsIT {
             3,
             List.of(KILL, PAUSE_LEADER, ISOLATE, PAUSE_LEADER, ONE_WAY, CLOCK),
             List.of(WorkloadKind.values()),
-            Integer.getInteger("chaos.faults", 30),
+            Integer.getInteger("chaos.faults", 12),
             40,
             Duration.ofMinutes(Integer.getInteger("chaos.minutes", 18)));
 

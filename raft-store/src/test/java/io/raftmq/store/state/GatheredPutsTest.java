@@ -65,7 +65,7 @@ class GatheredPutsTest {
     @Test
     void whoWritesThemFromAnotherThreadUndoesNothing() {
         CompletableFuture<Void> commits = CompletableFuture.runAsync(() -> {
-            for (int step = 0; step < 10_000; step++) {
+            for (int step = 0; step < Integer.getInteger("state.steps", 3_000); step++) {
                 change(6);
                 assertThat(all(state)).isEqualTo(List.copyOf(model.entrySet()));
             }
