@@ -18,23 +18,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "audit",
         description = {
-            "Looks for messages of a topic that were lost or stored twice: every producer session numbers its messages",
-            "per partition. Ends with 1 if there are any."
+            "Checks a topic for lost or duplicated messages, using each producer session's sequence" + " numbers.",
+            "Exits with status 1 if it finds any."
         },
         footer = {"", "Examples:", "  raftmq audit orders", "  raftmq audit orders --follow --every 5s --all"})
 final class AuditCommand implements Callable<Integer> {
     private final RootCommand root;
 
-    @Parameters(paramLabel = "TOPIC")
+    @Parameters(paramLabel = "TOPIC", description = "Topic name")
     private String topic = "";
 
-    @Option(names = "--follow", description = "Goes on with what is stored from now on, until it is interrupted")
+    @Option(names = "--follow", description = "Keep checking new messages until interrupted")
     private boolean follow;
 
-    @Option(names = "--every", paramLabel = "DURATION", description = "With --follow: how often; default 1s")
+    @Option(names = "--every", paramLabel = "DURATION", description = "Check interval with --follow; default 1s")
     private Duration every = Duration.ofSeconds(1);
 
-    @Option(names = "--all", description = "Shows producers of which all is well too")
+    @Option(names = "--all", description = "Also list producers with no lost or duplicated messages")
     private boolean all;
 
     AuditCommand(RootCommand root) {

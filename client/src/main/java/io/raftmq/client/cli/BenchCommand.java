@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /** Measures. */
 @Command(
         name = "bench",
-        description = "Measures the cluster. Progress goes to standard error, the result to standard output.",
+        description = "Benchmarks the cluster. Progress goes to standard error, the result to standard output.",
         footer = {
             "",
             "Examples:",
@@ -37,9 +37,9 @@ import picocli.CommandLine.Option;
             "  raftmq bench retries --delay 500ms"
         })
 final class BenchCommand {
-    private static final String TOPIC_DOC = "Default bench; created if it does not exist";
-    private static final String PARTITIONS_DOC = "Of the topic if it is created; default 8";
-    private static final String ONE_PARTITION_DOC = "Of the topic if it is created; default 1";
+    private static final String TOPIC_DOC = "Topic, created if it does not exist; default bench";
+    private static final String PARTITIONS_DOC = "Partition count if the topic is created; default 8";
+    private static final String ONE_PARTITION_DOC = "Partition count if the topic is created; default 1";
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
     private final RootCommand root;
@@ -48,13 +48,14 @@ final class BenchCommand {
         this.root = root;
     }
 
-    @Command(description = "As many sends as go, or --rate of them a second.")
+    @Command(description = "Measures send throughput and latency, at full speed or at --rate.")
     int produce(
             @Option(names = "--topic", defaultValue = "bench", description = TOPIC_DOC) String topic,
             @Option(names = "--partitions", defaultValue = "8", description = PARTITIONS_DOC) int partitions,
-            @Option(names = "--messages", defaultValue = "1000000", description = "Default 1,000,000") long messages,
+            @Option(names = "--messages", defaultValue = "1000000", description = "Messages to send; default 1,000,000")
+                    long messages,
             @Mixin BodySize size,
-            @Option(names = "--rate", defaultValue = "0", description = "Sends a second; default 0: no limit")
+            @Option(names = "--rate", defaultValue = "0", description = "Send rate in msg/s; default 0 (unlimited)")
                     long rate,
             @Option(names = "--compression", defaultValue = "NONE", description = "${COMPLETION-CANDIDATES}")
                     Compression compression) {
@@ -66,11 +67,13 @@ final class BenchCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Reads all partitions from the earliest message on.")
+    @Command(description = "Measures consume throughput, reading all partitions from the earliest offset.")
     int consume(
-            @Option(names = "--topic", defaultValue = "bench", description = "Default bench") String topic,
-            @Option(names = "--messages", defaultValue = "1000000", description = "Default 1,000,000") long messages,
-            @Option(names = "--idle-exit", defaultValue = "10s", description = "End when nothing came for so long")
+            @Option(names = "--topic", defaultValue = "bench", description = "Topic to read; default bench")
+                    String topic,
+            @Option(names = "--messages", defaultValue = "1000000", description = "Messages to read; default 1,000,000")
+                    long messages,
+            @Option(names = "--idle-exit", defaultValue = "10s", description = "Exit after this long without a message")
                     Duration idleExit) {
         try (RaftMqClient client = root.connect()) {
             root.print(new BenchConsume(client, topic, messages, idleExit).run(new Progress(root.progress())));
@@ -80,14 +83,16 @@ final class BenchCommand {
 
     @Command(
             description = {
-                "Time from send to acknowledgement and from send to receipt, at a steady rate.",
-                "Counted from the moment a message was due, so that a stall shows in all messages it held up."
+                "Measures acknowledgement and end-to-end latency at a fixed rate.",
+                "Latency counts from each message's scheduled send time, which avoids coordinated omission."
             })
     int latency(
             @Option(names = "--topic", defaultValue = "bench-latency", description = TOPIC_DOC) String topic,
             @Option(names = "--partitions", defaultValue = "8", description = PARTITIONS_DOC) int partitions,
-            @Option(names = "--rate", defaultValue = "1000", description = "Sends a second; default 1,000") long rate,
-            @Option(names = "--duration", defaultValue = "30s", description = "Default 30s") Duration duration,
+            @Option(names = "--rate", defaultValue = "1000", description = "Send rate in msg/s; default 1,000")
+                    long rate,
+            @Option(names = "--duration", defaultValue = "30s", description = "How long to send; default 30s")
+                    Duration duration,
             @Mixin BodySize size) {
         if (rate <= 0) {
             throw new IllegalArgumentException("--rate must be above 0");
@@ -102,23 +107,32 @@ final class BenchCommand {
 
     @Command(
             description = {
-                "How late timed messages are: from when they were due to their joining the queue, and to their"
+                "Measures the lateness of delayed messages: from due time to enqueue, and from due time to"
                         + " receipt.",
-                "The latter is by this machine's clock, so the cluster's should not be another."
+                "Receipt is timed by this machine's clock, which must be in sync with the cluster's."
             })
     int timers(
             @Option(names = "--topic", defaultValue = "bench-timers", description = TOPIC_DOC) String topic,
             @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
-            @Option(names = "--rate", defaultValue = "1000", description = "Timers a second; default 1,000") long rate,
-            @Option(names = "--duration", defaultValue = "30s", description = "Default 30s") Duration duration,
-            @Option(names = "--delay", defaultValue = "5s", description = "From send to due; default 5s")
+            @Option(
+                            names = "--rate",
+                            defaultValue = "1000",
+                            description = "Delayed messages to send per second; default 1,000")
+                    long rate,
+            @Option(names = "--duration", defaultValue = "30s", description = "How long to send; default 30s")
+                    Duration duration,
+            @Option(names = "--delay", defaultValue = "5s", description = "Delay of each message; default 5s")
                     Duration delay,
             @Option(
                             names = "--pending",
                             defaultValue = "0",
-                            description = "Timers sent before, which are due in 300 days and stay; default 0")
+                            description =
+                                    "Backlog of delayed messages to send first; they are due in 300 days and are not removed;"
+                                            + " default 0")
                     long pending,
-            @Option(names = "--burst", description = "All are due in one second, --delay after the first is sent")
+            @Option(
+                            names = "--burst",
+                            description = "Make all messages due within one second, --delay after the first send")
                     boolean burst,
             @Mixin BodySize size) {
         long messages = rate * duration.toMillis() / 1_000;
@@ -132,24 +146,25 @@ final class BenchCommand {
 
     @Command(
             description = {
-                "Sending and consuming plain messages, and messages of few and of many message groups.",
-                "Each of a group is consumed only when the one before it was acked."
+                "Compares the throughput of plain messages and FIFO messages with few or many message groups.",
+                "A message in a group is delivered only after the previous one is acknowledged."
             })
     int fifo(
             @Option(
                             names = "--topic",
                             defaultValue = "bench-fifo",
-                            description = "Topics made of it; default bench-fifo")
+                            description = "Base name of the topics to create; default bench-fifo")
                     String topic,
-            @Option(names = "--partitions", defaultValue = "1", description = "Of each topic; default 1")
+            @Option(names = "--partitions", defaultValue = "1", description = "Partitions per topic; default 1")
                     int partitions,
-            @Option(names = "--messages", defaultValue = "20000", description = "Each time; default 20,000")
+            @Option(names = "--messages", defaultValue = "20000", description = "Messages per run; default 20,000")
                     int messages,
             @Option(
                             names = "--groups",
                             split = ",",
                             defaultValue = "0,1,100,10000",
-                            description = "Numbers of message groups, 0 = plain messages; default 0,1,100,10000")
+                            description =
+                                    "Message group counts, one run each; 0 means plain messages; default 0,1,100,10000")
                     List<Integer> groups,
             @Mixin BodySize size)
             throws InterruptedException {
@@ -161,13 +176,15 @@ final class BenchCommand {
 
     @Command(
             description = {
-                "Transactions of one message, one after the other: storing the half message, committing it, and from the",
-                "commit to its receipt; and plain sends to compare with."
+                "Measures the latency of sequential single-message transactions: half message, commit, and"
+                        + " commit to receipt.",
+                "Also measures plain sends for comparison."
             })
     int transactions(
             @Option(names = "--topic", defaultValue = "bench-transactions", description = TOPIC_DOC) String topic,
             @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
-            @Option(names = "--transactions", defaultValue = "2000", description = "Default 2,000") int transactions,
+            @Option(names = "--transactions", defaultValue = "2000", description = "Transactions to run; default 2,000")
+                    int transactions,
             @Mixin BodySize size) {
         try (RaftMqClient client = root.connect()) {
             ready(client, topic, partitions);
@@ -177,14 +194,17 @@ final class BenchCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Every message fails once: from when its next attempt was due to its coming again.")
+    @Command(
+            description =
+                    "Fails every message once and measures the time from when its retry is due to its redelivery.")
     int retries(
             @Option(names = "--topic", defaultValue = "bench-retries", description = TOPIC_DOC) String topic,
             @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
-            @Option(names = "--messages", defaultValue = "10000", description = "Default 10,000") int messages,
-            @Option(names = "--rate", defaultValue = "1000", description = "Sends a second; default 1,000") long rate,
-            @Option(names = "--delay", defaultValue = "2s", description = "From failure to next attempt; default 2s")
-                    Duration delay,
+            @Option(names = "--messages", defaultValue = "10000", description = "Messages to send; default 10,000")
+                    int messages,
+            @Option(names = "--rate", defaultValue = "1000", description = "Send rate in msg/s; default 1,000")
+                    long rate,
+            @Option(names = "--delay", defaultValue = "2s", description = "Retry backoff; default 2s") Duration delay,
             @Mixin BodySize size)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {
@@ -195,15 +215,17 @@ final class BenchCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Claims one after the other, and consuming with and without a claim on each message.")
+    @Command(description = "Measures claim latency, and consume throughput with and without a claim per message.")
     int claims(
             @Option(
                             names = "--topic",
                             defaultValue = "bench-claims",
-                            description = "Default bench-claims; created, and deleted in the end")
+                            description = "Topic to create, deleted afterwards; default bench-claims")
                     String topic,
-            @Option(names = "--partitions", defaultValue = "8", description = "Of the topic; default 8") int partitions,
-            @Option(names = "--messages", defaultValue = "20000", description = "Default 20,000") int messages,
+            @Option(names = "--partitions", defaultValue = "8", description = "Partition count of the topic; default 8")
+                    int partitions,
+            @Option(names = "--messages", defaultValue = "20000", description = "Messages to send; default 20,000")
+                    int messages,
             @Mixin BodySize size)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {

@@ -37,7 +37,7 @@ record Caller(
 
     private @Nullable Credentials of(@Nullable String name, @Nullable Path key, String both) throws IOException {
         if (name != null && key != null) {
-            throw new IllegalArgumentException(both + " each say who you are: give one of them");
+            throw new IllegalArgumentException(both + " cannot be used together; set only one");
         }
         if (key != null) {
             return new Credentials(ClusterKey.USER, ClusterKey.read(key).get(0));

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /** Claims on keys. */
 @Command(
         name = "claim",
-        description = "Shows who processes a key, or that it was processed, and takes that back.",
+        description =
+                "Shows and releases idempotency claims, which record that a key is being processed or is" + " done.",
         footer = {
             "",
             "Examples:",
@@ -29,11 +30,11 @@ final class ClaimCommand {
         this.root = root;
     }
 
-    @Command(description = "How it stands with a key.")
+    @Command(description = "Shows the status of a key's claim.")
     int show(
-            @Parameters(paramLabel = "KEY") String key,
-            @Option(names = "--topic", required = true) String topic,
-            @Option(names = "--group", required = true) String group) {
+            @Parameters(paramLabel = "KEY", description = "Claim key") String key,
+            @Option(names = "--topic", required = true, description = "Topic name") String topic,
+            @Option(names = "--group", required = true, description = "Consumer group") String group) {
         try (RaftMqClient client = root.connect()) {
             root.print(shown(client.claims().look(new ClaimKey(topic, group, key))));
         }
@@ -41,12 +42,12 @@ final class ClaimCommand {
     }
 
     @Command(
-            description =
-                    "Makes a key free: its message may be processed (again). Who processes it now loses its claim.")
+            description = "Releases a key so that its message can be processed again. The current holder loses its"
+                    + " claim.")
     int release(
-            @Parameters(paramLabel = "KEY") String key,
-            @Option(names = "--topic", required = true) String topic,
-            @Option(names = "--group", required = true) String group) {
+            @Parameters(paramLabel = "KEY", description = "Claim key") String key,
+            @Option(names = "--topic", required = true, description = "Topic name") String topic,
+            @Option(names = "--group", required = true, description = "Consumer group") String group) {
         try (RaftMqClient client = root.connect()) {
             ClaimResult found = client.claims().look(new ClaimKey(topic, group, key));
             if (found.status() != ClaimStatus.FREE) {

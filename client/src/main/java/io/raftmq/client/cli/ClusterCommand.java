@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** The cluster as a whole. */
 @Command(
         name = "cluster",
-        description = "Shows and sets what concerns the whole cluster.",
+        description = "Shows the cluster's state and changes cluster-wide settings.",
         footer = {"", "Examples:", "  raftmq cluster describe", "  raftmq cluster partitions --json"})
 final class ClusterCommand {
     private final RootCommand root;
@@ -23,7 +23,7 @@ final class ClusterCommand {
         this.root = root;
     }
 
-    @Command(description = "Nodes, their state, and who leads the metadata group.")
+    @Command(description = "Shows the nodes, their state, and the metadata leader.")
     int describe() {
         try (RaftMqClient client = root.connect()) {
             Admin admin = client.admin();
@@ -32,7 +32,7 @@ final class ClusterCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Every partition with its leader and replicas; with --json an array.")
+    @Command(description = "Lists every partition with its leader and replicas; with --json, as an array.")
     int partitions() {
         try (RaftMqClient client = root.connect()) {
             root.print(Descriptions.partitions(topics(client.admin())));
@@ -40,7 +40,7 @@ final class ClusterCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Changes settings of the whole cluster and shows them all.")
+    @Command(description = "Changes cluster-wide settings and prints all of them.")
     int alter(
             @Option(
                             names = "--auto-create-topics",
@@ -48,10 +48,17 @@ final class ClusterCommand {
                             description = "Create topics on first use")
                     @Nullable
                     Boolean autoCreateTopics,
-            @Option(names = "--default-partitions", paramLabel = "N", description = "Partitions of such a topic")
+            @Option(
+                            names = "--default-partitions",
+                            paramLabel = "N",
+                            description = "Partition count of auto-created topics")
                     @Nullable
                     Integer defaultPartitions,
-            @Option(names = "--feature-level", paramLabel = "N", description = "Only upwards; needs every node")
+            @Option(
+                            names = "--feature-level",
+                            paramLabel = "N",
+                            description =
+                                    "Raise the feature level; every node must support it, and it cannot be lowered")
                     @Nullable
                     Integer featureLevel) {
         try (RaftMqClient client = root.connect()) {

@@ -22,13 +22,15 @@ import picocli.CommandLine.Option;
         name = "consume",
         description = {
             "Prints the body of each message and a newline, byte for byte, in partition order.",
-            "First what lies there, one partition after the other, each in the order of its offsets; then what comes."
+            "Reads the existing messages first, partition by partition in offset order, then waits for" + " new ones."
         },
         footer = {
             "",
-            "With --group, what was printed is committed, and the next run goes on behind it.",
-            "Reads until it is interrupted, or --count or --idle-exit ends it. --idle-exit ends it with 0 only behind what",
-            "lay there at the start; if nothing comes of that for --timeout, it ends with 3.",
+            "With --group, commits the offsets of printed messages, so the next run resumes after them.",
+            "Runs until interrupted or until --count or --idle-exit is reached. --idle-exit exits with"
+                    + " status 0 only after all",
+            "messages that existed at the start are read; if reading them stalls for --timeout, the"
+                    + " exit status is 3.",
             "",
             "Examples:",
             "  raftmq consume --topic orders --group audit --from earliest --idle-exit 5s",
@@ -42,24 +44,25 @@ final class ConsumeCommand implements Callable<Integer> {
 
     private final RootCommand root;
 
-    @Option(names = "--topic", required = true, description = "What to read")
+    @Option(names = "--topic", required = true, description = "Topic to read")
     private String topic = "";
 
-    @Option(names = "--group", description = "Where progress is kept; default: nowhere")
+    @Option(names = "--group", description = "Consumer group that stores the offsets; default: none")
     private @Nullable String group;
 
     @Option(
             names = "--from",
-            description = "Where to begin when the group has no progress: ${COMPLETION-CANDIDATES}; default EARLIEST")
+            description = "Start position if the group has no committed offset: ${COMPLETION-CANDIDATES}; default"
+                    + " EARLIEST")
     private From from = From.EARLIEST;
 
-    @Option(names = "--partition", split = ",", paramLabel = "N", description = "Only these; default: all")
+    @Option(names = "--partition", split = ",", paramLabel = "N", description = "Partitions to read; default: all")
     private List<Integer> partitions = new ArrayList<>();
 
-    @Option(names = "--count", paramLabel = "N", description = "End after so many messages")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N messages")
     private long count = Long.MAX_VALUE;
 
-    @Option(names = "--idle-exit", paramLabel = "DURATION", description = "End when nothing came for so long")
+    @Option(names = "--idle-exit", paramLabel = "DURATION", description = "Exit after this long without a message")
     private @Nullable Duration idleExit;
 
     ConsumeCommand(RootCommand root) {

@@ -117,8 +117,9 @@ final class ConsumeRun {
                         FailureCode.TIMED_OUT,
                         true,
                         false,
-                        partition + " has messages up to offset " + (end - 1) + ", but none came from "
-                                + consumer.position(partition) + " on");
+                        partition + " has messages up to offset " + (end - 1) + ", but reading stalled at offset "
+                                + consumer.position(partition)
+                                + "; check 'raftmq cluster describe' or raise --timeout");
             }
         }
     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Dead letter queues. */
 @Command(
         name = "dlq",
-        description = "Shows a group's dead letters, sends them to the group again, or deletes them.",
+        description = "Shows, resends and deletes a consumer group's dead letters.",
         footer = {
             "",
             "Examples:",
@@ -39,11 +39,12 @@ final class DeadLetterCommand {
         this.root = root;
     }
 
-    @Command(description = "The dead letters, partition by partition, the oldest first.")
+    @Command(description = "Lists dead letters by partition, oldest first.")
     int list(
-            @Parameters(paramLabel = "GROUP") String group,
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
-            @Option(names = "--max", defaultValue = "100", description = "At most so many; default 100") int max) {
+            @Option(names = "--max", defaultValue = "100", description = "Maximum number to list; default 100")
+                    int max) {
         try (RaftMqClient client = root.connect()) {
             DeadLetterPage page = client.admin().deadLetters(group, filter(which), null, max);
             Table table =
@@ -68,11 +69,12 @@ final class DeadLetterCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "One dead letter with its message. Ends with 1 if there is none of that message.")
+    @Command(description = "Shows a dead letter and its message. Exits with status 1 if it is not found.")
     int show(
-            @Parameters(index = "0", paramLabel = "GROUP") String group,
-            @Parameters(index = "1", paramLabel = "ID") String id,
-            @Option(names = "--topic", description = "Only this topic; default: all the group subscribes to") @Nullable
+            @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group") String group,
+            @Parameters(index = "1", paramLabel = "ID", description = "Message id") String id,
+            @Option(names = "--topic", description = "Only this topic; default: all topics the group subscribes to")
+                    @Nullable
                     String topic) {
         DeadLetterFilter filter = DeadLetterFilter.all().withMessageId(MessageId.parse(id));
         try (RaftMqClient client = root.connect()) {
@@ -80,7 +82,7 @@ final class DeadLetterCommand {
                     .deadLetters(group, topic == null ? filter : filter.withTopic(topic), null, 1)
                     .letters();
             if (found.isEmpty()) {
-                root.print(Shown.of("group " + group + " has no dead letter of message " + id, List.of()));
+                root.print(Shown.of("group " + group + " has no dead letter for message " + id, List.of()));
                 return ExitCodes.FAILED;
             }
             DeadLetter letter = found.get(0);
@@ -101,11 +103,12 @@ final class DeadLetterCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Sends dead letters to their group again, as if they had never been delivered.")
+    @Command(description = "Redelivers dead letters to their group, with the attempt count reset.")
     int resend(
-            @Parameters(paramLabel = "GROUP") String group,
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
-            @Option(names = "--all", description = "All of them; needed when no other option says which") boolean all) {
+            @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
+                    boolean all) {
         checkMeant(which, all);
         try (RaftMqClient client = root.connect()) {
             long resent = client.admin().resendDeadLetters(group, filter(which));
@@ -116,9 +119,10 @@ final class DeadLetterCommand {
 
     @Command(description = "Deletes dead letters.")
     int delete(
-            @Parameters(paramLabel = "GROUP") String group,
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
-            @Option(names = "--all", description = "All of them; needed when no other option says which") boolean all) {
+            @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
+                    boolean all) {
         checkMeant(which, all);
         try (RaftMqClient client = root.connect()) {
             long deleted = client.admin().deleteDeadLetters(group, filter(which));
@@ -129,7 +133,8 @@ final class DeadLetterCommand {
 
     private static void checkMeant(@Nullable Which which, boolean all) {
         if (!all && filter(which).equals(DeadLetterFilter.all())) {
-            throw new IllegalArgumentException("say which dead letters are meant, or give --all");
+            throw new IllegalArgumentException(
+                    "select dead letters with a filter option such as --id or --key, or use --all");
         }
     }
 
@@ -149,7 +154,8 @@ final class DeadLetterCommand {
         try {
             return Instant.parse(text);
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + text + "' is no time; one looks like 2026-01-31T12:00:00Z", e);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a valid time; use the form 2026-01-31T12:00:00Z", e);
         }
     }
 
@@ -180,22 +186,25 @@ final class DeadLetterCommand {
 
     /** Which dead letters are meant. */
     static final class Which {
-        @Option(names = "--topic", description = "Of this topic; default: all the group subscribes to")
+        @Option(names = "--topic", description = "Only this topic; default: all topics the group subscribes to")
         private @Nullable String topic;
 
-        @Option(names = "--id", paramLabel = "ID", description = "Of the message with that id")
+        @Option(names = "--id", paramLabel = "ID", description = "Only the message with this id")
         private @Nullable String id;
 
-        @Option(names = "--key", description = "Of messages with that key")
+        @Option(names = "--key", description = "Only messages with this key")
         private @Nullable String key;
 
-        @Option(names = "--tag", description = "Of messages with that tag")
+        @Option(names = "--tag", description = "Only messages with this tag")
         private @Nullable String tag;
 
-        @Option(names = "--from", paramLabel = "TIME", description = "Dead at or after, e.g. 2026-01-31T12:00:00Z")
+        @Option(
+                names = "--from",
+                paramLabel = "TIME",
+                description = "Dead-lettered at or after this time, e.g. 2026-01-31T12:00:00Z")
         private @Nullable String from;
 
-        @Option(names = "--until", paramLabel = "TIME", description = "Dead before")
+        @Option(names = "--until", paramLabel = "TIME", description = "Dead-lettered before this time")
         private @Nullable String until;
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Consumer groups. */
 @Command(
         name = "group",
-        description = "Shows and changes consumer groups and moves their progress.",
+        description = "Manages consumer groups and their offsets.",
         footer = {
             "",
             "Examples:",
@@ -43,7 +43,7 @@ final class GroupCommand {
         this.root = root;
     }
 
-    @Command(description = "The names of all consumer groups.")
+    @Command(description = "Lists all consumer groups.")
     int list() {
         try (RaftMqClient client = root.connect()) {
             List<String> names = client.admin().listGroups();
@@ -54,10 +54,13 @@ final class GroupCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "A group's mode, subscriptions, members, and how far it has come.")
+    @Command(description = "Shows a group's mode, subscriptions, members, offsets and lag.")
     int describe(
-            @Parameters(paramLabel = "GROUP") String name,
-            @Option(names = "--topic", description = "Only this topic; default: those it subscribes to, or all")
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String name,
+            @Option(
+                            names = "--topic",
+                            description =
+                                    "Only this topic; default: the subscribed topics, or all topics if there are none")
                     @Nullable
                     String topic) {
         try (RaftMqClient client = root.connect()) {
@@ -76,10 +79,9 @@ final class GroupCommand {
         return ExitCodes.OK;
     }
 
-    @Command(
-            description = "Changes a group's settings, those that are given; the group need not have had a member yet.")
+    @Command(description = "Changes the given settings of a group. Also works before its first consumer starts.")
     int alter(
-            @Parameters(paramLabel = "GROUP") String group,
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable GroupSettingsOptions settings) {
         try (RaftMqClient client = root.connect()) {
             GroupSettings now = client.admin().alterGroup(group, GroupSettingsOptions.change(settings));
@@ -90,17 +92,18 @@ final class GroupCommand {
 
     @Command(
             name = "reset-offset",
-            description = "Moves a group's progress in a topic; its consumers go on from there by themselves.")
+            description = "Resets a group's offsets in a topic. Running consumers resume from the new offsets.")
     int resetOffset(
-            @Parameters(paramLabel = "GROUP") String group,
-            @Option(names = "--topic", required = true, description = "In which topic") String topic,
-            @Option(names = "--partition", description = "Only there; default: in all partitions") @Nullable
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Option(names = "--topic", required = true, description = "Topic whose offsets are reset") String topic,
+            @Option(names = "--partition", description = "Only this partition; default: all") @Nullable
                     Integer partition,
             @Option(
                             names = "--to",
                             required = true,
                             paramLabel = "earliest|latest|TIME|OFFSET",
-                            description = "TIME as 2026-01-31T12:00:00Z; an OFFSET needs --partition")
+                            description =
+                                    "New position: TIME has the form 2026-01-31T12:00:00Z; an OFFSET requires --partition")
                     String to) {
         try (RaftMqClient client = root.connect()) {
             Admin admin = client.admin();
@@ -120,10 +123,10 @@ final class GroupCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Skips all that a group has not consumed of a topic.")
+    @Command(description = "Skips a group's entire backlog in a topic.")
     int skip(
-            @Parameters(paramLabel = "GROUP") String group,
-            @Option(names = "--topic", required = true, description = "In which topic") String topic) {
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Option(names = "--topic", required = true, description = "Topic whose backlog is skipped") String topic) {
         try (RaftMqClient client = root.connect()) {
             Map<TopicPartition, Long> moved = new TreeMap<>(Positions.BY_PARTITION);
             moved.putAll(client.admin().skipBacklog(group, topic));
@@ -132,8 +135,10 @@ final class GroupCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "clone", description = "Makes a group that goes on from where another one stands.")
-    int copy(@Parameters(paramLabel = "GROUP") String source, @Parameters(paramLabel = "NEW-GROUP") String target) {
+    @Command(name = "clone", description = "Creates a group that starts at another group's current position.")
+    int copy(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String source,
+            @Parameters(paramLabel = "NEW-GROUP", description = "Name of the group to create") String target) {
         try (RaftMqClient client = root.connect()) {
             root.print(Positions.copied(client.admin().cloneGroup(source, target)));
         }
@@ -142,13 +147,18 @@ final class GroupCommand {
 
     @Command(
             description = {
-                "Makes a group that goes on from where another one stood at a time: at the last full minute before it.",
-                "Known for three days back."
+                "Creates a group that starts at another group's position at a past time, rounded down to"
+                        + " the minute.",
+                "Positions are kept for three days."
             })
     int fork(
-            @Parameters(paramLabel = "GROUP") String source,
-            @Parameters(paramLabel = "NEW-GROUP") String target,
-            @Option(names = "--at", required = true, paramLabel = "TIME", description = "As 2026-01-31T12:00:00Z")
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String source,
+            @Parameters(paramLabel = "NEW-GROUP", description = "Name of the group to create") String target,
+            @Option(
+                            names = "--at",
+                            required = true,
+                            paramLabel = "TIME",
+                            description = "Point in time, e.g. 2026-01-31T12:00:00Z")
                     String at) {
         try (RaftMqClient client = root.connect()) {
             root.print(Positions.copied(client.admin().forkGroup(source, target, Positions.time(at))));
@@ -156,8 +166,8 @@ final class GroupCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Forgets a group and its progress.")
-    int delete(@Parameters(paramLabel = "GROUP") String group) {
+    @Command(description = "Deletes a group and its offsets.")
+    int delete(@Parameters(paramLabel = "GROUP", description = "Consumer group") String group) {
         try (RaftMqClient client = root.connect()) {
             client.admin().deleteGroup(group);
             root.print(Shown.of("deleted " + group, Json.map("deleted", group)));

@@ -18,33 +18,33 @@ final class GroupSettingsOptions {
             names = "--retry",
             paramLabel = "POLICY",
             converter = PolicyConverter.class,
-            description = "Rest after a failed attempt: 10s (fixed), 1s,5s,1m (a ladder), 1s*2..10m (growing), or "
-                    + "rocketmq (10s to 2h, the default)")
+            description = "Retry backoff: 10s (fixed), 1s,5s,1m (per attempt), 1s*2..10m (exponential), or rocketmq"
+                    + " (10s to 2h, the default)")
     private @Nullable RetryPolicy retry;
 
-    @Option(names = "--max-attempts", description = "Deliveries of one message; default 16")
+    @Option(names = "--max-attempts", description = "Maximum delivery attempts per message; default 16")
     private @Nullable Integer maxAttempts;
 
     @Option(
             names = "--when-exhausted",
-            description = "After the last attempt: ${COMPLETION-CANDIDATES}; default DEAD_LETTER")
+            description = "Action after the last attempt: ${COMPLETION-CANDIDATES}; default DEAD_LETTER")
     private @Nullable WhenExhausted whenExhausted;
 
     @Option(
             names = "--consume-timeout",
             paramLabel = "DURATION",
-            description = "Lease of consumers that name none; default 15m")
+            description = "Lease duration for consumers that do not set one; default 15m")
     private @Nullable Duration consumeTimeout;
 
     @Option(
             names = "--dead-letter-retention",
             paramLabel = "DURATION",
-            description = "How long dead letters are kept; none: for ever; default 3d")
+            description = "How long dead letters are kept, or 'none' for no limit; default 3d")
     private @Nullable Duration deadLetterRetention;
 
     @Option(
             names = "--expired-to",
-            description = "Messages whose time to live is over go ${COMPLETION-CANDIDATES}; default NOWHERE")
+            description = "Destination of messages whose TTL has expired: ${COMPLETION-CANDIDATES}; default NOWHERE")
     private @Nullable ExpiredTo expiredTo;
 
     static GroupSettings change(@Nullable GroupSettingsOptions given) {
@@ -87,8 +87,8 @@ final class GroupSettingsOptions {
                         .map(Units::duration)
                         .toList());
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(
-                        "'" + text + "' is no retry policy; write 10s, 1s,5s,1m or 1s*2..10m: " + e.getMessage());
+                throw new TypeConversionException("'" + text
+                        + "' is not a valid retry policy; use 10s, 1s,5s,1m or 1s*2..10m: " + e.getMessage());
             }
         }
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Who leads. */
 @Command(
         name = "leader",
-        description = "Chooses partitions' leaders.",
+        description = "Manages partition leadership.",
         footer = {"", "Example: raftmq leader transfer orders 3 --to 2"})
 final class LeaderCommand {
     private final RootCommand root;
@@ -20,17 +20,21 @@ final class LeaderCommand {
         this.root = root;
     }
 
-    @Command(description = "Makes the replica on a node the partition's leader.")
+    @Command(description = "Transfers a partition's leadership to another replica.")
     int transfer(
-            @Parameters(index = "0", paramLabel = "TOPIC") String topic,
-            @Parameters(index = "1", paramLabel = "PARTITION") int partition,
-            @Option(names = "--to", required = true, paramLabel = "NODE", description = "One of its replicas")
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "PARTITION", description = "Partition number") int partition,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "NODE",
+                            description = "Id of the new leader; must hold a replica of the partition")
                     int node) {
         TopicPartition where = new TopicPartition(topic, partition);
         try (RaftMqClient client = root.connect()) {
             client.admin().transferLeader(where, node);
             root.print(Shown.of(
-                    where + " is handed to node " + node,
+                    where + ": leadership transfer to node " + node + " requested",
                     Json.map("topic", topic, "partition", partition, "leader", node)));
         }
         return ExitCodes.OK;

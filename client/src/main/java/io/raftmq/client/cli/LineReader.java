@@ -35,7 +35,8 @@ final class LineReader {
                 newline++;
             }
             if (begun.size() + (newline - position) > maxBytes) {
-                throw new IOException("a line is longer than " + maxBytes + " bytes, the most a message can hold here");
+                throw new IOException(
+                        "a line is longer than " + maxBytes + " bytes, the maximum message size; split or shorten it");
             }
             begun.write(buffer, position, newline - position);
             position = newline;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Single messages. */
 @Command(
         name = "message",
-        description = "Shows stored messages and their stories, and delivers one again.",
+        description = "Looks up, traces and redelivers stored messages.",
         footer = {
             "",
             "Examples:",
@@ -46,14 +46,14 @@ final class MessageCommand {
     }
 
     @Command(
-            description =
-                    "The message with that id, as a receipt named it, or at an offset of a topic. Ends with 1 if it "
-                            + "is not there.")
+            description = "Shows a message by id, or by topic, partition and offset. Exits with status 1 if it is"
+                    + " not found.")
     int get(
-            @Parameters(paramLabel = "ID|TOPIC") String idOrTopic,
-            @Option(names = "--partition", description = "Of the topic") @Nullable Integer partition,
-            @Option(names = "--offset", description = "In that partition") @Nullable Long offset,
-            @Option(names = "--body", description = "Only the body, byte for byte") boolean bodyOnly)
+            @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
+            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+                    Integer partition,
+            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
+            @Option(names = "--body", description = "Print only the body, byte for byte") boolean bodyOnly)
             throws IOException {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
         try (RaftMqClient client = root.connect()) {
@@ -62,7 +62,7 @@ final class MessageCommand {
                             FailureCode.OFFSET_OUT_OF_RANGE,
                             false,
                             false,
-                            "there is no message " + place + ": never was, or it is not retained any more"));
+                            "there is no message " + place + ": it never existed or is past retention"));
             if (bodyOnly) {
                 root.bytes().write(message.body());
             } else {
@@ -72,19 +72,26 @@ final class MessageCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Stored messages by key, unique id or time, partition by partition, each in order.")
+    @Command(description = "Finds messages by key, unique id or time. Results are ordered by partition and offset.")
     int query(
-            @Parameters(paramLabel = "TOPIC") String topic,
-            @Option(names = "--key", description = "One of their keys") @Nullable String key,
-            @Option(names = "--unique-id", description = "Their sender's own id") @Nullable String uniqueId,
-            @Option(names = "--from", description = "Stored at or after, as 2026-01-31T12:00:00Z") @Nullable
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Option(names = "--key", description = "Only messages with this key") @Nullable String key,
+            @Option(names = "--unique-id", description = "Only messages with this producer-assigned unique id")
+                    @Nullable
+                    String uniqueId,
+            @Option(names = "--from", description = "Stored at or after this time, e.g. 2026-01-31T12:00:00Z") @Nullable
                     String from,
-            @Option(names = "--to", description = "Stored before") @Nullable String to,
-            @Option(names = "--partition", description = "Only there") @Nullable Integer partition,
-            @Option(names = "--filter", description = "Tags as 'a || b', or 'sql: ...'; not with a key or unique id")
+            @Option(names = "--to", description = "Stored before this time") @Nullable String to,
+            @Option(names = "--partition", description = "Only this partition; default: all") @Nullable
+                    Integer partition,
+            @Option(
+                            names = "--filter",
+                            description =
+                                    "Tag filter ('a || b') or SQL filter ('sql: ...'); not with --key or --unique-id")
                     @Nullable
                     String filter,
-            @Option(names = "--limit", description = "No more than so many; default 100") @Nullable Integer limit) {
+            @Option(names = "--limit", description = "Maximum number of results; default 100") @Nullable
+                    Integer limit) {
         MessageQuery query = new MessageQuery(
                 topic,
                 partition == null ? -1 : partition,
@@ -102,16 +109,18 @@ final class MessageCommand {
 
     @Command(
             description = {
-                "What became of a message: where it is, where each group stands with it, what happened to it.",
-                "By id (of a timed or half message too), by place, or by unique id or key. Ends with 1 if there is"
-                        + " none."
+                "Traces a message: where it is stored, its status in each consumer group, and its history.",
+                "Select it by id (also of a delayed or half message), offset, unique id or key. Exits with"
+                        + " status 1 if it is not found."
             })
     int trace(
-            @Parameters(paramLabel = "ID|TOPIC") String idOrTopic,
-            @Option(names = "--partition", description = "Of the topic") @Nullable Integer partition,
-            @Option(names = "--offset", description = "In that partition") @Nullable Long offset,
-            @Option(names = "--unique-id", description = "In the topic: its sender's own id") @Nullable String uniqueId,
-            @Option(names = "--key", description = "In the topic: one of its keys; the first 20 are shown") @Nullable
+            @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
+            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+                    Integer partition,
+            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
+            @Option(names = "--unique-id", description = "Producer-assigned unique id; use with TOPIC") @Nullable
+                    String uniqueId,
+            @Option(names = "--key", description = "Message key; use with TOPIC; shows the first 20 matches") @Nullable
                     String key) {
         try (RaftMqClient client = root.connect()) {
             List<MessageTrace> found = new ArrayList<>();
@@ -134,18 +143,19 @@ final class MessageCommand {
         }
     }
 
-    @Command(description = "Delivers one message to one group again, as if it had never been delivered.")
+    @Command(description = "Redelivers one message to one group, with the attempt count reset.")
     int redeliver(
-            @Parameters(paramLabel = "ID|TOPIC") String idOrTopic,
-            @Option(names = "--partition", description = "Of the topic") @Nullable Integer partition,
-            @Option(names = "--offset", description = "In that partition") @Nullable Long offset,
-            @Option(names = "--group", required = true, description = "The group it is delivered to") String group) {
+            @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
+            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+                    Integer partition,
+            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
+            @Option(names = "--group", required = true, description = "Consumer group to redeliver to") String group) {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
         try (RaftMqClient client = root.connect()) {
             boolean offered = place.redeliver(client.admin(), group);
             String said = offered
-                    ? "message " + place + " is on offer to group " + group + " again"
-                    : "message " + place + " comes to group " + group + " anyway; nothing was done";
+                    ? "message " + place + " will be redelivered to group " + group
+                    : "message " + place + " is already pending delivery to group " + group + "; nothing was done";
             root.print(Shown.of(said, Json.map("offered", offered)));
         }
         return ExitCodes.OK;

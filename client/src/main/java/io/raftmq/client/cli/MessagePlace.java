@@ -25,7 +25,7 @@ record MessagePlace(@Nullable MessageId id, @Nullable TopicPartition partition, 
             return new MessagePlace(MessageId.parse(idOrTopic), null, -1);
         }
         if (partition == null || offset == null || partition < 0 || offset < 0) {
-            throw new IllegalArgumentException("an id, or a topic with --partition and --offset");
+            throw new IllegalArgumentException("specify a message id, or a topic with --partition and --offset");
         }
         return new MessagePlace(null, new TopicPartition(idOrTopic, partition), offset);
     }

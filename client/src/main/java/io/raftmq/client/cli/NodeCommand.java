@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** Nodes that leave, and the check of a node's files. */
 @Command(
         name = "node",
-        description = "Empties nodes and takes them out of the cluster; checks their files.",
+        description = "Drains, removes and scrubs nodes.",
         footer = {
             "",
             "Examples:",
@@ -28,18 +28,20 @@ final class NodeCommand {
         this.root = root;
     }
 
-    @Command(description = "Moves a node's partitions away and gives it no new ones. Ask again until none is left.")
+    @Command(
+            description = "Moves all partitions off a node and assigns it no new ones. Repeat the command to see how"
+                    + " many are left.")
     int drain(
-            @Parameters(paramLabel = "NODE") int node,
-            @Option(names = "--undo", description = "Takes it back") boolean undo) {
+            @Parameters(paramLabel = "NODE", description = "Node id") int node,
+            @Option(names = "--undo", description = "Cancel the drain") boolean undo) {
         try (RaftMqClient client = root.connect()) {
             if (undo) {
                 client.admin().undrainNode(node);
-                root.print(Shown.of("node " + node + " takes partitions again", Json.map("node", node)));
+                root.print(Shown.of("node " + node + " accepts partitions again", Json.map("node", node)));
             } else {
                 int left = client.admin().drainNode(node);
                 root.print(Shown.of(
-                        "node " + node + " drains, " + left + " partitions left",
+                        "node " + node + " is draining, " + left + " partitions left",
                         Json.map("node", node, "partitionsLeft", left)));
             }
         }
@@ -48,17 +50,18 @@ final class NodeCommand {
 
     @Command(
             description = {
-                "Verifies the files of the nodes now, repairs what it can from other replicas, and waits for the result.",
-                "Ends with 1 if something is corrupt and could not be repaired."
+                "Verifies the nodes' data files now, repairs corruption from other replicas, and waits for"
+                        + " the result.",
+                "Exits with status 1 if corrupt data could not be repaired."
             })
     int scrub(
-            @Parameters(paramLabel = "NODE", arity = "0..*", description = "Default: all") @Nullable
+            @Parameters(paramLabel = "NODE", arity = "0..*", description = "Node ids; default: all nodes") @Nullable
                     List<Integer> nodes,
             @Option(
                             names = "--rate",
                             paramLabel = "SIZE",
                             converter = Units.SizeConverter.class,
-                            description = "Bytes each node reads a second; default its scrub.rate")
+                            description = "Read rate per node in bytes/s; default: the node's scrub.rate")
                     long rate)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {
@@ -74,8 +77,8 @@ final class NodeCommand {
         }
     }
 
-    @Command(description = "Takes a drained node out of the cluster.")
-    int remove(@Parameters(paramLabel = "NODE") int node) {
+    @Command(description = "Removes a drained node from the cluster.")
+    int remove(@Parameters(paramLabel = "NODE", description = "Node id") int node) {
         try (RaftMqClient client = root.connect()) {
             client.admin().removeNode(node);
             root.print(Shown.of("removed node " + node, Json.map("removed", node)));

@@ -26,16 +26,22 @@ final class PartitionCommand {
         this.root = root;
     }
 
-    @Command(description = "Begins to move a partition; it goes on in the background ('topic describe' shows it).")
+    @Command(
+            description =
+                    "Starts moving a partition's replicas in the background; 'topic describe' shows the progress.")
     int move(
-            @Parameters(index = "0", paramLabel = "TOPIC") String topic,
-            @Parameters(index = "1", paramLabel = "PARTITION") int partition,
-            @Option(names = "--to", split = ",", paramLabel = "NODE", description = "All its nodes afterwards")
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "PARTITION", description = "Partition number") int partition,
+            @Option(
+                            names = "--to",
+                            split = ",",
+                            paramLabel = "NODE",
+                            description = "Node ids of the complete new replica set")
                     List<Integer> nodes,
-            @Option(names = "--cancel", description = "Cancels a move in progress") boolean cancel) {
+            @Option(names = "--cancel", description = "Cancel a move in progress") boolean cancel) {
         boolean moving = nodes != null && !nodes.isEmpty();
         if (moving == cancel) {
-            throw new IllegalArgumentException("give either --to NODE,... or --cancel");
+            throw new IllegalArgumentException("specify either --to NODE,... or --cancel");
         }
         TopicPartition where = new TopicPartition(topic, partition);
         try (RaftMqClient client = root.connect()) {
@@ -45,7 +51,7 @@ final class PartitionCommand {
                 client.admin().movePartition(where, nodes);
             }
             root.print(Shown.of(
-                    cancel ? where + " stays" : where + " moves to " + nodes,
+                    cancel ? where + ": move cancelled" : where + " is moving to " + nodes,
                     Json.map("topic", topic, "partition", partition, "to", cancel ? List.of() : nodes)));
         }
         return ExitCodes.OK;

@@ -28,7 +28,7 @@ final class Passwords {
         String given = file != null ? read(file) : System.getenv("RAFTMQ_PASSWORD");
         if (given == null || given.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the password of user " + user + " is missing: set RAFTMQ_PASSWORD, or give --password-file FILE");
+                    "the password of user " + user + " is missing: set RAFTMQ_PASSWORD or use --password-file FILE");
         }
         return given.toCharArray();
     }

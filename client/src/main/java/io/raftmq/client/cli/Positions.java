@@ -35,8 +35,8 @@ final class Positions {
             return Instant.parse(text);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not earliest, latest or a time such as 2026-01-31T12:00:00Z"
-                            + " (an offset needs --partition)",
+                    "'" + text + "' is not earliest, latest or a time such as 2026-01-31T12:00:00Z (an offset needs"
+                            + " --partition)",
                     e);
         }
     }
@@ -50,12 +50,13 @@ final class Positions {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is no offset; with --partition, --to takes a number", e);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not an offset; with --partition, --to takes a number", e);
         }
     }
 
     static Shown copied(List<GroupCopy> copies) {
-        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "STATE OF");
+        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "STATE AS OF");
         List<Object> rows = new ArrayList<>();
         for (GroupCopy copy : copies) {
             String topic = copy.partition().topic();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "produce",
         description = {
             "Sends each line of a file as a message.",
-            "The bytes between two newlines are the body whatever they are; an empty line is an empty message."
+            "Each line is sent byte for byte, without its newline; an empty line is an empty message."
         },
         footer = {
             "",
@@ -36,36 +36,39 @@ final class ProduceCommand implements Callable<Integer> {
 
     private final RootCommand root;
 
-    @Option(names = "--topic", required = true, description = "Where to")
+    @Option(names = "--topic", required = true, description = "Topic to send to")
     private String topic = "";
 
-    @Option(names = "--file", paramLabel = "FILE|-", description = "What; -, the default, is standard input")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE|-",
+            description = "File to send, or - for standard input (the default)")
     private String file = "-";
 
-    @Option(names = "--partition", description = "Only there; default: all partitions in turn")
+    @Option(names = "--partition", description = "Partition to send to; default: round-robin over all partitions")
     private int partition = -1;
 
-    @Option(names = "--tag", description = "The tag of each message")
+    @Option(names = "--tag", description = "Tag for every message")
     private @Nullable String tag;
 
-    @Option(names = "--message-group", description = "The message group of each: one partition, consumed in order")
+    @Option(
+            names = "--message-group",
+            description = "FIFO message group for every message; a group uses one partition and is consumed in order")
     private @Nullable String messageGroup;
 
     @Option(
             names = "--priority",
-            description = "0, the default, to 9: within a partition higher ones are delivered first")
+            description = "Priority from 0 (the default) to 9; within a partition, higher priorities are delivered"
+                    + " first")
     private int priority;
 
-    @Option(names = "--ttl", description = "Not to be delivered later than this after its arrival, as 90s, 15m or 2h")
+    @Option(names = "--ttl", description = "Time to live, counted from arrival, e.g. 90s, 15m or 2h")
     private @Nullable Duration timeToLive;
 
-    @Option(
-            names = "--delay",
-            paramLabel = "DURATION",
-            description = "Deliver each so much later, e.g. 30s; at most 366d")
+    @Option(names = "--delay", paramLabel = "DURATION", description = "Delivery delay, e.g. 30s; at most 366d")
     private @Nullable Duration delay;
 
-    @Option(names = "--compression", description = "${COMPLETION-CANDIDATES}; default NONE")
+    @Option(names = "--compression", description = "Compression codec: ${COMPLETION-CANDIDATES}; default NONE")
     private Compression compression = Compression.NONE;
 
     ProduceCommand(RootCommand root) {
@@ -93,7 +96,7 @@ final class ProduceCommand implements Callable<Integer> {
                 Json.map("sent", tally.sent(), "acked", tally.acked(), "failed", tally.failed())));
         Throwable failure = tally.firstFailure();
         if (failure != null) {
-            root.progress().println("raftmq: the first that failed: " + failure.getMessage());
+            root.progress().println("raftmq: first failure: " + failure.getMessage());
             return ExitCodes.of(failure);
         }
         return ExitCodes.OK;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Quotas. */
 @Command(
         name = "quota",
-        description = "Limits what topics, groups and clients may send and receive a second, in the whole cluster.",
+        description = "Manages cluster-wide send and receive rate limits for topics, groups and clients.",
         footer = {
             "",
             "Examples:",
@@ -32,16 +32,29 @@ final class QuotaCommand {
         this.root = root;
     }
 
-    @Command(description = "Sets a quota, in place of the one there was; what is not given is without limit.")
+    @Command(description = "Sets a quota, replacing any existing one. Omitted rates are unlimited.")
     int set(
             @Parameters(paramLabel = "KIND", description = "${COMPLETION-CANDIDATES}") Quota.Kind kind,
-            @Parameters(paramLabel = "NAME", description = "A name, or '*': each one that has no quota of its own")
+            @Parameters(
+                            paramLabel = "NAME",
+                            description = "Topic, group or client name, or '*' for each one without its own quota")
                     String name,
-            @Option(names = "--send-messages", description = "Messages a second") @Nullable Long sendMessages,
-            @Option(names = "--send-bytes", paramLabel = "SIZE", converter = Units.SizeConverter.class) @Nullable
+            @Option(names = "--send-messages", description = "Send limit in msg/s") @Nullable Long sendMessages,
+            @Option(
+                            names = "--send-bytes",
+                            paramLabel = "SIZE",
+                            converter = Units.SizeConverter.class,
+                            description = "Send limit in bytes/s")
+                    @Nullable
                     Long sendBytes,
-            @Option(names = "--receive-messages", description = "Messages a second") @Nullable Long receiveMessages,
-            @Option(names = "--receive-bytes", paramLabel = "SIZE", converter = Units.SizeConverter.class) @Nullable
+            @Option(names = "--receive-messages", description = "Receive limit in msg/s") @Nullable
+                    Long receiveMessages,
+            @Option(
+                            names = "--receive-bytes",
+                            paramLabel = "SIZE",
+                            converter = Units.SizeConverter.class,
+                            description = "Receive limit in bytes/s")
+                    @Nullable
                     Long receiveBytes) {
         Quota quota = new Quota(
                 kind, name, limit(sendMessages), limit(sendBytes), limit(receiveMessages), limit(receiveBytes));
@@ -52,7 +65,7 @@ final class QuotaCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "All quotas.")
+    @Command(description = "Lists all quotas.")
     int list() {
         try (RaftMqClient client = root.connect()) {
             root.print(shown(client.admin().listQuotas()));
@@ -63,7 +76,7 @@ final class QuotaCommand {
     @Command(description = "Deletes a quota.")
     int delete(
             @Parameters(paramLabel = "KIND", description = "${COMPLETION-CANDIDATES}") Quota.Kind kind,
-            @Parameters(paramLabel = "NAME") String name) {
+            @Parameters(paramLabel = "NAME", description = "Topic, group or client name, or '*'") String name) {
         try (RaftMqClient client = root.connect()) {
             client.admin().deleteQuota(kind, name);
             root.print(Shown.of("deleted the quota of " + text(kind) + " " + name, Json.map("deleted", name)));

@@ -23,7 +23,7 @@ import picocli.CommandLine.ScopeType;
 /** The options that every command takes, and what commands share: the way to the cluster and to the terminal. */
 @Command(
         name = "raftmq",
-        description = "Talks to a RaftMQ cluster, or runs a node of one.",
+        description = "Manages and uses a RaftMQ cluster, or runs a node.",
         version = "raftmq 0.1.0",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
@@ -65,21 +65,21 @@ final class RootCommand {
             paramLabel = "HOST:PORT,...",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTMQ_BOOTSTRAP:-" + DEFAULT_BOOTSTRAP + "}",
-            description = "Nodes to ask first. Default: RAFTMQ_BOOTSTRAP, else " + DEFAULT_BOOTSTRAP)
+            description = "Bootstrap nodes. Default: RAFTMQ_BOOTSTRAP, else " + DEFAULT_BOOTSTRAP)
     private String bootstrap = DEFAULT_BOOTSTRAP;
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             scope = ScopeType.INHERIT,
-            description = "How long to try before giving up, e.g. 500ms or 2m. Default: 30s")
+            description = "How long to retry before failing, e.g. 500ms or 2m. Default: 30s")
     private Duration timeout = Duration.ofSeconds(30);
 
     @Option(
             names = "--tls",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTMQ_TLS:-false}",
-            description = "Talk TLS to the nodes. Implied by the three below. Default: RAFTMQ_TLS")
+            description = "Connect with TLS. Implied by the other --tls-* options. Default: RAFTMQ_TLS")
     private boolean tls;
 
     @Option(
@@ -87,8 +87,8 @@ final class RootCommand {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTMQ_TLS_AUTHORITY}",
-            description =
-                    "Who must have signed their certificates (PEM). Default: RAFTMQ_TLS_AUTHORITY, else whoever Java trusts")
+            description = "CA certificates (PEM) for verifying the nodes. Default: RAFTMQ_TLS_AUTHORITY, else the"
+                    + " JVM's trust store")
     private @Nullable Path tlsAuthority;
 
     @Option(
@@ -96,7 +96,7 @@ final class RootCommand {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTMQ_TLS_CERTIFICATE}",
-            description = "A certificate (PEM) for nodes that demand one. Default: RAFTMQ_TLS_CERTIFICATE")
+            description = "Client certificate (PEM) for mutual TLS. Default: RAFTMQ_TLS_CERTIFICATE")
     private @Nullable Path tlsCertificate;
 
     @Option(
@@ -104,41 +104,39 @@ final class RootCommand {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTMQ_TLS_KEY}",
-            description = "The certificate's private key (PEM, PKCS #8). Default: RAFTMQ_TLS_KEY")
+            description = "Private key of the client certificate (PEM, PKCS #8). Default: RAFTMQ_TLS_KEY")
     private @Nullable Path tlsKey;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description =
-                    "Who you are, for a cluster that asks. Default: RAFTMQ_USER. The password is in RAFTMQ_PASSWORD or in"
-                            + " --password-file")
+            description = "User to authenticate as. Default: RAFTMQ_USER. The password comes from RAFTMQ_PASSWORD or"
+                    + " --password-file")
     private @Nullable String user;
 
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "Its first line is your password")
+            description = "File whose first line is the password")
     private @Nullable Path passwordFile;
 
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description =
-                    "In place of a user: the cluster's own key (access.key-file of its nodes), which may do everything."
-                            + " Default: RAFTMQ_KEY_FILE")
+            description = "Authenticate with the cluster key (the nodes' access.key-file) instead of a user; grants"
+                    + " all permissions. Default: RAFTMQ_KEY_FILE")
     private @Nullable Path keyFile;
 
-    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print JSON, one value a line")
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print JSON, one value per line")
     private boolean json;
 
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Tell on standard error what the client does")
+            description = "Log client activity to standard error")
     private boolean verbose;
 
     RootCommand(

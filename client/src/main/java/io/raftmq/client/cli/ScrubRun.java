@@ -41,7 +41,7 @@ final class ScrubRun implements Shown {
                                         status -> results.put(node, status),
                                         () -> failed(
                                                 node,
-                                                "it restarted during the pass; run the command again",
+                                                "the node restarted during the scrub; run the command again",
                                                 ExitCodes.FAILED)));
             }
         }

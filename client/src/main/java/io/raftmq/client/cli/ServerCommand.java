@@ -9,7 +9,7 @@ import picocli.CommandLine.Unmatched;
 /** Named for {@code raftmq help}: the start script hands this verb to the broker, which is not on a client's class path. */
 @Command(
         name = "server",
-        description = "Runs a node of a cluster. Options: --config FILE, --check-config.",
+        description = "Runs a cluster node. Options: --config FILE, --check-config.",
         footer = {"", "Example: raftmq server --config /etc/raftmq/node.properties"})
 final class ServerCommand implements Callable<Integer> {
     @Unmatched
@@ -17,7 +17,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new IllegalArgumentException("the client's jar cannot run 'server " + String.join(" ", forTheBroker)
-                + "'; the script deploy/raftmq of the full distribution does");
+        throw new IllegalArgumentException("the client jar cannot run 'server " + String.join(" ", forTheBroker)
+                + "'; use deploy/raftmq from the full distribution");
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Timed messages that were not delivered yet. */
 @Command(
         name = "timer",
-        description = "Lists and cancels timed messages that were not delivered yet.",
+        description = "Lists and cancels pending delayed messages.",
         footer = {"", "Examples:", "  raftmq timer list orders", "  raftmq timer cancel 1f3a-2-h17"})
 final class TimerCommand {
     private static final int PAGE = 1_000;
@@ -33,12 +33,12 @@ final class TimerCommand {
         this.root = root;
     }
 
-    @Command(description = "The timed messages of a topic, those due first first.")
+    @Command(description = "Lists a topic's pending delayed messages, earliest due first.")
     int list(
-            @Parameters(paramLabel = "TOPIC") String topic,
-            @Option(names = "--partition", description = "Only there; default: in all partitions") @Nullable
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Option(names = "--partition", description = "Only this partition; default: all") @Nullable
                     Integer partition,
-            @Option(names = "--max", description = "At most so many; default 100") @Nullable Integer max) {
+            @Option(names = "--max", description = "Maximum number to list; default 100") @Nullable Integer max) {
         int most = max == null ? 100 : max;
         try (RaftMqClient client = root.connect()) {
             List<PendingTimer> timers = new ArrayList<>();
@@ -51,15 +51,17 @@ final class TimerCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Cancels a timed message by the id that its receipt named. Ends with 1 if it is not there.")
-    int cancel(@Parameters(paramLabel = "ID") String id) {
+    @Command(
+            description = "Cancels a delayed message by the id in its send receipt. Exits with status 1 if it is not"
+                    + " found.")
+    int cancel(@Parameters(paramLabel = "ID", description = "Message id") String id) {
         try (RaftMqClient client = root.connect()) {
             if (!client.admin().cancelTimer(MessageId.parse(id))) {
                 throw new RaftMqException(
                         FailureCode.INVALID_ARGUMENT,
                         false,
                         false,
-                        "there is no timer " + id + ": it was delivered or cancelled, or never was");
+                        "there is no timer " + id + ": it was already delivered or cancelled, or never existed");
             }
             root.print(Shown.of("cancelled " + id, Json.map("cancelled", id)));
         }

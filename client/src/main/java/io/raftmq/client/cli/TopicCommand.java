@@ -36,14 +36,20 @@ final class TopicCommand {
         this.root = root;
     }
 
-    @Command(description = "Creates a topic. Ends when its partitions have leaders.")
+    @Command(description = "Creates a topic and waits until its partitions have leaders.")
     int create(
-            @Parameters(paramLabel = "TOPIC") String name,
-            @Option(names = "--partitions", defaultValue = "4", description = "1 to 10,000; default 4") int partitions,
-            @Option(names = "--replicas", description = "Default 3, or the number of nodes if fewer") @Nullable
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
+            @Option(names = "--partitions", defaultValue = "4", description = "Partition count, 1 to 10,000; default 4")
+                    int partitions,
+            @Option(
+                            names = "--replicas",
+                            description = "Replication factor; default 3, or the number of nodes if fewer")
+                    @Nullable
                     Integer replicas,
             @ArgGroup(validate = false) @Nullable Settings settings,
-            @Option(names = "--if-not-exists", description = "An existing topic is fine, whatever its settings")
+            @Option(
+                            names = "--if-not-exists",
+                            description = "Succeed if the topic already exists, even with different settings")
                     boolean ifNotExists) {
         try (RaftMqClient client = root.connect()) {
             TopicSettings wanted = settings(settings);
@@ -62,7 +68,7 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "The names of all topics.")
+    @Command(description = "Lists all topics.")
     int list() {
         try (RaftMqClient client = root.connect()) {
             List<String> names = client.admin().listTopics();
@@ -73,8 +79,8 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "A topic's settings, its partitions, their leaders and replicas.")
-    int describe(@Parameters(paramLabel = "TOPIC") String name) {
+    @Command(description = "Shows a topic's settings and its partitions with their leaders and replicas.")
+    int describe(@Parameters(paramLabel = "TOPIC", description = "Topic name") String name) {
         try (RaftMqClient client = root.connect()) {
             TopicDescription topic = client.admin().describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
             root.print(Descriptions.topic(topic));
@@ -82,10 +88,10 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Changes what is given: more partitions, settings.")
+    @Command(description = "Changes the given settings of a topic, or adds partitions.")
     int alter(
-            @Parameters(paramLabel = "TOPIC") String name,
-            @Option(names = "--partitions", defaultValue = "0", description = "The new number; only more")
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
+            @Option(names = "--partitions", defaultValue = "0", description = "New partition count; can only increase")
                     int partitions,
             @ArgGroup(validate = false) @Nullable Settings settings) {
         try (RaftMqClient client = root.connect()) {
@@ -95,7 +101,7 @@ final class TopicCommand {
     }
 
     @Command(description = "Deletes a topic with all its messages.")
-    int delete(@Parameters(paramLabel = "TOPIC") String name) {
+    int delete(@Parameters(paramLabel = "TOPIC", description = "Topic name") String name) {
         try (RaftMqClient client = root.connect()) {
             client.admin().deleteTopic(name);
             root.print(Shown.of("deleted " + name, Json.map("deleted", name)));
@@ -120,30 +126,33 @@ final class TopicCommand {
         @Option(
                 names = "--retention",
                 paramLabel = "DURATION",
-                description = "How long messages are kept; none: for ever")
+                description = "How long messages are kept, or 'none' for no limit")
         private @Nullable Duration retention;
 
         @Option(
                 names = "--retention-bytes",
                 paramLabel = "SIZE",
                 converter = Units.SizeConverter.class,
-                description = "How much a partition keeps; none: without limit")
+                description = "Maximum size retained per partition, or 'none' for no limit")
         private @Nullable Long retentionBytes;
 
-        @Option(names = "--flush", description = "When a message counts as stored: ${COMPLETION-CANDIDATES}")
+        @Option(
+                names = "--flush",
+                description =
+                        "Flush mode (whether a send is acknowledged before or after fsync): ${COMPLETION-CANDIDATES}")
         private @Nullable FlushMode flush;
 
         @Option(
                 names = "--max-message-bytes",
                 paramLabel = "SIZE",
                 converter = Units.SizeConverter.class,
-                description = "A larger message is refused")
+                description = "Maximum message size; larger messages are rejected")
         private @Nullable Long maxMessageBytes;
 
         @Option(
                 names = "--dedupe-window",
                 paramLabel = "DURATION",
-                description = "How long dedupe keys are remembered; default 4h")
+                description = "How long dedupe keys are retained; default 4h")
         private @Nullable Duration dedupeWindow;
 
         private @Nullable Integer maxMessageBytes() {

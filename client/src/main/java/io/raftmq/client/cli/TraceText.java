@@ -53,7 +53,7 @@ final class TraceText {
         String queued = trace.queuedIndex() > 0 && trace.queuedIndex() != trace.raftIndex()
                 ? ", queued by " + trace.queuedIndex()
                 : "";
-        String carried = trace.logIndex() == trace.raftIndex() ? "" : ", lies at " + trace.logIndex();
+        String carried = trace.logIndex() == trace.raftIndex() ? "" : ", stored at " + trace.logIndex();
         return trace.raftIndex() + queued + carried;
     }
 
@@ -62,8 +62,8 @@ final class TraceText {
             table.row("due", hold.due());
         }
         if (!hold.producerGroup().isEmpty()) {
-            table.row("transaction of", hold.producerGroup())
-                    .row("asked about", hold.checks() + " times, next at " + orDash(hold.nextCheck()))
+            table.row("producer group", hold.producerGroup())
+                    .row("checked", hold.checks() + " times, next at " + orDash(hold.nextCheck()))
                     .row("rolled back at", orDash(hold.expires()));
         }
         if (hold.ended() != null) {
@@ -108,7 +108,7 @@ final class TraceText {
                         ? "DEAD"
                         : "DEAD since " + letter.lastFailure() + ", " + letter.reason() + " after " + letter.attempts()
                                 + " attempts" + note(letter.note());
-            case SKIPPED -> "SKIPPED: the group began at offset " + group.begunOffset() + " at " + group.begunAt();
+            case SKIPPED -> "SKIPPED: the group started at offset " + group.begunOffset() + " at " + group.begunAt();
             case BROADCAST -> "BROADCAST: " + group.membersPast() + " of " + group.members() + " members are past it";
             default -> group.place().name();
         };

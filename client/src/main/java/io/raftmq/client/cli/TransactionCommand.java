@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Transactions without a decision. */
 @Command(
         name = "transaction",
-        description = "Shows transactions that nobody has decided yet, and decides them.",
+        description = "Lists and resolves open transactions.",
         footer = {
             "",
             "Examples:",
@@ -33,10 +33,10 @@ final class TransactionCommand {
 
     /** Which way it goes. */
     static final class Way {
-        @Option(names = "--commit", description = "Its message becomes visible")
+        @Option(names = "--commit", description = "Commit: deliver the message to consumers")
         private boolean commit;
 
-        @Option(names = "--rollback", description = "Its message is never seen")
+        @Option(names = "--rollback", description = "Roll back: discard the message")
         private boolean rollback;
 
         TransactionDecision decision() {
@@ -44,19 +44,20 @@ final class TransactionCommand {
         }
     }
 
-    @Command(description = "The open transactions of a topic, by partition, the oldest first.")
+    @Command(description = "Lists a topic's open transactions by partition, oldest first.")
     int list(
-            @Parameters(paramLabel = "TOPIC") String topic,
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
             @Option(
                             names = "--group",
                             paramLabel = "GROUP",
                             defaultValue = "",
-                            description = "Only of this producer group")
+                            description = "Only this producer group")
                     String group,
-            @Option(names = "--max", defaultValue = "1000", description = "At most so many. Default: 1000") int max) {
+            @Option(names = "--max", defaultValue = "1000", description = "Maximum number to list; default 1000")
+                    int max) {
         try (RaftMqClient client = root.connect()) {
             List<OpenTransaction> open = client.admin().openTransactions(topic, group, max);
-            Table table = new Table("ID", "GROUP", "STORED", "ASKED", "NEXT QUESTION", "ROLLED BACK AT");
+            Table table = new Table("ID", "GROUP", "STORED", "CHECKS", "NEXT CHECK", "ROLLBACK AT");
             open.forEach(each -> table.row(
                     each.id(), each.group(), each.storeTime(), each.checks(), each.nextCheck(), each.expires()));
             if (root.json() || !open.isEmpty()) {
@@ -84,11 +85,14 @@ final class TransactionCommand {
                 each.expires());
     }
 
-    @Command(description = "Decides a transaction in place of its producers, for good.")
-    int resolve(@Parameters(paramLabel = "ID") String id, @ArgGroup(exclusive = true, multiplicity = "1") Way way) {
+    @Command(description = "Commits or rolls back a transaction on behalf of its producer. This cannot be undone.")
+    int resolve(
+            @Parameters(paramLabel = "ID", description = "Id of the half message") String id,
+            @ArgGroup(exclusive = true, multiplicity = "1") Way way) {
         MessageId transaction = MessageId.parse(id);
         if (!transaction.held()) {
-            throw new IllegalArgumentException(id + " is not the id of a half message; one looks like 1f3a-2-h17");
+            throw new IllegalArgumentException(
+                    id + " is not the id of a half message; expected an id such as 1f3a-2-h17");
         }
         try (RaftMqClient client = root.connect()) {
             client.admin().resolveTransaction(transaction, way.decision());

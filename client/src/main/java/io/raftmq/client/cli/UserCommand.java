@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
 /** Users and what they may do. */
 @Command(
         name = "user",
-        description = "Who may log in, and what he may do.",
+        description = "Manages users and their permissions.",
         footer = {
             "",
-            "Topics and groups are names, or beginnings of names followed by '*'. A new password comes from",
-            "--new-password-file or RAFTMQ_NEW_PASSWORD; without either one is made up and printed, once.",
+            "TOPIC and GROUP are names, or prefixes followed by '*'. A new password is read from",
+            "--new-password-file or RAFTMQ_NEW_PASSWORD; otherwise one is generated and printed once.",
             "",
             "Examples:",
             "  raftmq --key-file /etc/raftmq/cluster.key user create admin --administrator",
@@ -41,17 +41,26 @@ final class UserCommand {
         this.root = root;
     }
 
-    @Command(description = "Makes a user.")
+    @Command(description = "Creates a user.")
     int create(
-            @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--administrator", description = "May do everything") boolean administrator,
-            @Option(names = "--send", paramLabel = "TOPIC", split = ",", description = "May send to it")
+            @Parameters(paramLabel = "NAME", description = "User name") String name,
+            @Option(names = "--administrator", description = "Grant all permissions") boolean administrator,
+            @Option(names = "--send", paramLabel = "TOPIC", split = ",", description = "Allow sending to these topics")
                     List<String> send,
-            @Option(names = "--receive", paramLabel = "TOPIC", split = ",", description = "May receive from it")
+            @Option(
+                            names = "--receive",
+                            paramLabel = "TOPIC",
+                            split = ",",
+                            description = "Allow receiving from these topics")
                     List<String> receive,
-            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "May do it as that group")
+            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Allow using these groups")
                     List<String> groups,
-            @Option(names = "--new-password-file", paramLabel = "FILE") @Nullable Path passwordFile)
+            @Option(
+                            names = "--new-password-file",
+                            paramLabel = "FILE",
+                            description = "File whose first line is the new password")
+                    @Nullable
+                    Path passwordFile)
             throws IOException {
         Passwords.New password = Passwords.ofNewUser(passwordFile);
         User user = new User(name, administrator, grants(send, receive, groups));
@@ -61,21 +70,50 @@ final class UserCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Grants, revokes, or sets a new password; holds from the next request of the user on.")
+    @Command(description = "Changes a user's permissions or password, effective from the user's next request.")
     int alter(
-            @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--administrator", negatable = true, description = "May do everything, or no longer")
+            @Parameters(paramLabel = "NAME", description = "User name") String name,
+            @Option(names = "--administrator", negatable = true, description = "Grant or revoke administrator rights")
                     @Nullable
                     Boolean administrator,
-            @Option(names = "--send", paramLabel = "TOPIC", split = ",") List<String> send,
-            @Option(names = "--receive", paramLabel = "TOPIC", split = ",") List<String> receive,
-            @Option(names = "--group", paramLabel = "GROUP", split = ",") List<String> groups,
-            @Option(names = "--revoke-send", paramLabel = "TOPIC", split = ",") List<String> noSend,
-            @Option(names = "--revoke-receive", paramLabel = "TOPIC", split = ",") List<String> noReceive,
-            @Option(names = "--revoke-group", paramLabel = "GROUP", split = ",") List<String> noGroups,
-            @Option(names = "--new-password", description = "From RAFTMQ_NEW_PASSWORD, or made up and printed")
+            @Option(names = "--send", paramLabel = "TOPIC", split = ",", description = "Allow sending to these topics")
+                    List<String> send,
+            @Option(
+                            names = "--receive",
+                            paramLabel = "TOPIC",
+                            split = ",",
+                            description = "Allow receiving from these topics")
+                    List<String> receive,
+            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Allow using these groups")
+                    List<String> groups,
+            @Option(
+                            names = "--revoke-send",
+                            paramLabel = "TOPIC",
+                            split = ",",
+                            description = "Revoke sending to these topics")
+                    List<String> noSend,
+            @Option(
+                            names = "--revoke-receive",
+                            paramLabel = "TOPIC",
+                            split = ",",
+                            description = "Revoke receiving from these topics")
+                    List<String> noReceive,
+            @Option(
+                            names = "--revoke-group",
+                            paramLabel = "GROUP",
+                            split = ",",
+                            description = "Revoke using these groups")
+                    List<String> noGroups,
+            @Option(
+                            names = "--new-password",
+                            description = "Set a new password from RAFTMQ_NEW_PASSWORD, or generate and print one")
                     boolean newPassword,
-            @Option(names = "--new-password-file", paramLabel = "FILE") @Nullable Path passwordFile)
+            @Option(
+                            names = "--new-password-file",
+                            paramLabel = "FILE",
+                            description = "File whose first line is the new password")
+                    @Nullable
+                    Path passwordFile)
             throws IOException {
         Passwords.New password = newPassword || passwordFile != null ? Passwords.ofNewUser(passwordFile) : null;
         UserChange change = new UserChange(
@@ -89,8 +127,8 @@ final class UserCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Deletes a user; his connections can do nothing any more.")
-    int delete(@Parameters(paramLabel = "NAME") String name) {
+    @Command(description = "Deletes a user. Further requests on the user's open connections are rejected.")
+    int delete(@Parameters(paramLabel = "NAME", description = "User name") String name) {
         try (RaftMqClient client = root.connect()) {
             client.admin().deleteUser(name);
             root.print(Shown.of("deleted user " + name, Json.map("deleted", name)));
@@ -98,7 +136,7 @@ final class UserCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "All users.")
+    @Command(description = "Lists all users.")
     int list() {
         try (RaftMqClient client = root.connect()) {
             List<User> users = client.admin().listUsers();
@@ -108,8 +146,8 @@ final class UserCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "One user.")
-    int describe(@Parameters(paramLabel = "NAME") String name) {
+    @Command(description = "Shows a user's permissions.")
+    int describe(@Parameters(paramLabel = "NAME", description = "User name") String name) {
         try (RaftMqClient client = root.connect()) {
             User found = client.admin().listUsers().stream()
                     .filter(user -> user.name().equals(name))
@@ -132,7 +170,7 @@ final class UserCommand {
     }
 
     private static Shown shown(User user, @Nullable String madeUp) {
-        String password = madeUp == null ? "" : "\npassword (shown this once): " + madeUp;
+        String password = madeUp == null ? "" : "\npassword (shown only once): " + madeUp;
         return Shown.of(table(List.of(user)) + password, json(user, madeUp));
     }
 

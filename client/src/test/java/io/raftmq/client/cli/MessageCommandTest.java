@@ -167,7 +167,7 @@ class MessageCommandTest {
     void oneMessageIsRedeliveredToOneGroup() {
         stored(17);
         assertThat(run("message", "redeliver", "1f-2-17", "--group", "billing")).isZero();
-        assertThat(said()).contains("1f-2-17").contains("on offer to group billing");
+        assertThat(said()).contains("1f-2-17").contains("redelivered to group billing");
         out.reset();
         assertThat(run(
                         "message",

@@ -136,7 +136,7 @@ class RaftMqCliTest {
         cluster.silent = true;
         assertThat(run("consume", "--topic", "t", "--idle-exit", "0ms", "--timeout", "1ms"))
                 .isEqualTo(ExitCodes.UNREACHABLE);
-        assertThat(err.toString(UTF_8)).contains("t-0 has messages up to offset 0, but none came from 0 on");
+        assertThat(err.toString(UTF_8)).contains("t-0 has messages up to offset 0, but reading stalled at offset 0");
     }
 
     @Test

@@ -91,7 +91,7 @@ class UserCommandTest {
                 .hasMessageContaining("RAFTMQ_KEY_FILE");
         assertThat(cli.run("--user", "admin", "--key-file", key.toString(), "user", "list"))
                 .isEqualTo(ExitCodes.USAGE);
-        assertThat(cli.err()).contains("give one of them");
+        assertThat(cli.err()).contains("set only one");
     }
 
     @Test

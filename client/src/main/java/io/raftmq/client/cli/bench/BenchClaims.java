@@ -116,7 +116,7 @@ public final class BenchClaims {
         })) {
             consumer.start();
             if (!left.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException(left.getCount() + " messages did not come within " + timeout);
+                throw new IllegalStateException(left.getCount() + " messages were not received within " + timeout);
             }
             return messages * 1e9 / (System.nanoTime() - start);
         } finally {

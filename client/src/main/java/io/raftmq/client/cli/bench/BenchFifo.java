@@ -114,7 +114,7 @@ public final class BenchFifo {
             consumer.start();
             if (!left.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IllegalStateException(
-                        left.getCount() + " of " + messages + " messages did not come within " + timeout);
+                        left.getCount() + " of " + messages + " messages were not received within " + timeout);
             }
             return (System.nanoTime() - start) / 1e9;
         }

@@ -61,7 +61,7 @@ public final class BenchRetries {
                 progress.tick(i + 1L, messages, size);
             }
             if (!left.await(timeout.plus(delay).toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException(left.getCount() + " messages did not come again within " + timeout);
+                throw new IllegalStateException(left.getCount() + " messages were not redelivered within " + timeout);
             }
         } finally {
             client.admin().deleteGroup(options.group());

@@ -97,6 +97,6 @@ public final class BenchTransactions {
                 }
             }
         }
-        throw new IllegalStateException("transaction " + number + " was committed and not seen within " + timeout);
+        throw new IllegalStateException("transaction " + number + " was committed but not received within " + timeout);
     }
 }

@@ -12,7 +12,7 @@ public final class BodySize {
             defaultValue = "1KiB",
             paramLabel = "SIZE",
             converter = Units.SizeConverter.class,
-            description = "Bytes of each body; default 1KiB")
+            description = "Message body size; default 1KiB")
     private long size;
 
     public int bytes() {

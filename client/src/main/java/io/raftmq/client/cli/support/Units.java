@@ -19,7 +19,7 @@ public final class Units {
         }
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is no duration; write 250ms, 5s, 10m, 2h or 3d");
+            throw new TypeConversionException("'" + text + "' is not a valid duration; use 250ms, 5s, 10m, 2h or 3d");
         }
         long amount = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -37,14 +37,14 @@ public final class Units {
         }
         Matcher matcher = SIZE.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is no size; write 100, 64KiB, 1MiB or 10GiB");
+            throw new TypeConversionException("'" + text + "' is not a valid size; use 100, 64KiB, 1MiB or 10GiB");
         }
         String unit = matcher.group(2);
         int shift = unit == null ? 0 : 10 * "BKMGT".indexOf(unit.charAt(0));
         try {
             return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << shift);
         } catch (ArithmeticException e) {
-            throw new TypeConversionException("'" + text + "' is above the largest number");
+            throw new TypeConversionException("'" + text + "' is too large");
         }
     }
 

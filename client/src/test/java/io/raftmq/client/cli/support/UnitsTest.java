@@ -13,8 +13,8 @@ class UnitsTest {
         assertThat(Units.duration("5s")).isEqualTo(Duration.ofSeconds(5));
         assertThat(Units.duration("3d")).isEqualTo(Duration.ofDays(3));
         assertThat(Units.duration("none").isNegative()).isTrue();
-        assertThatThrownBy(() -> Units.duration("5")).hasMessageContaining("'5' is no duration");
-        assertThatThrownBy(() -> Units.duration("-5s")).hasMessageContaining("no duration");
+        assertThatThrownBy(() -> Units.duration("5")).hasMessageContaining("'5' is not a valid duration");
+        assertThatThrownBy(() -> Units.duration("-5s")).hasMessageContaining("not a valid duration");
     }
 
     @Test
@@ -24,8 +24,8 @@ class UnitsTest {
         assertThat(Units.size("64KiB")).isEqualTo(65_536);
         assertThat(Units.size("2TiB")).isEqualTo(2L << 40);
         assertThat(Units.size("none")).isEqualTo(-1);
-        assertThatThrownBy(() -> Units.size("1MB")).hasMessageContaining("no size");
-        assertThatThrownBy(() -> Units.size("999999999999999TiB")).hasMessageContaining("largest number");
+        assertThatThrownBy(() -> Units.size("1MB")).hasMessageContaining("not a valid size");
+        assertThatThrownBy(() -> Units.size("999999999999999TiB")).hasMessageContaining("too large");
     }
 
     @Test
