@@ -143,7 +143,7 @@ await_ready() {
     if [ $SECONDS -ge $deadline ]; then
       why=$(not_ready_because "$1")
       # A leader that changes at the moment is a reason too, and none for long.
-      if [[ $why == *"yet to catch up"* || $why == ready* ]]; then
+      if [[ $why == *"still catching up"* || $why == ready* ]]; then
         catching_up=$SECONDS
         [ -n "$told" ] || echo "node $1 runs; this may take some minutes: $why" >&2
         told=yes

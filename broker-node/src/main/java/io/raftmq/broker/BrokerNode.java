@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One broker: construct, {@link #start}, {@link #close}. It puts the rooms together in order and takes them apart in
- * reverse; whatever a broker does is done in them. Not thread-safe, but {@link #close} may be called while another thread
- * starts.
+ * One broker node: construct it, {@link #start} it, {@link #close} it. It starts the node's components in dependency
+ * order and closes them in reverse. Not thread-safe, except that {@link #close} may be called while another thread is
+ * in {@link #start}.
  */
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
@@ -40,10 +40,10 @@ public final class BrokerNode implements AutoCloseable {
     private @Nullable BrokerApi api;
 
     /**
-     * A node that does nothing yet.
+     * Creates a node without starting it.
      *
-     * @param faults told of what a node must not survive
-     * @param stopNode told why this process must end, when the cluster does not want it (any more)
+     * @param faults notified of fatal errors, after which the node must not keep running
+     * @param stopNode receives the reason when the cluster rejects this node and the process must exit
      */
     public BrokerNode(BrokerConfig config, FaultHandler faults, Consumer<String> stopNode) {
         this.config = config;
@@ -52,10 +52,10 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /**
-     * Starts; returns when the node is part of a cluster and answers requests, which for a new cluster means that all its
-     * initial nodes are there. Call {@link #close} whether this succeeds or not.
+     * Starts the node. Returns when it has joined a cluster and serves requests; a new cluster needs all its initial
+     * nodes for that. Call {@link #close} whether or not this succeeds.
      *
-     * @throws StartException if it cannot start
+     * @throws StartException if the node cannot start
      */
     public void start() throws StartException, InterruptedException {
         try {
@@ -78,17 +78,17 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** The client port it listens on. */
+    /** Returns the port on which the node listens for clients. */
     public int clientPort() {
         return view().server().port();
     }
 
-    /** The port of health, metrics and status; -1 if off. */
+    /** Returns the HTTP port for health, metrics and status, or -1 if it is disabled. */
     public int httpPort() {
         return admin == null ? -1 : admin.port();
     }
 
-    /** The running node as its operators see it. */
+    /** Returns the running node's health and status. */
     public NodeView view() {
         return Objects.requireNonNull(view, "the node has not started");
     }
@@ -98,7 +98,7 @@ public final class BrokerNode implements AutoCloseable {
         return Objects.requireNonNull(api, "the node has not started");
     }
 
-    /** Hands leadership over, for at most {@code shutdown.transfer}, and stops; what was acknowledged stays. */
+    /** Transfers leadership, waiting at most {@code shutdown.transfer}, and stops. Acknowledged messages are kept. */
     @Override
     public void close() {
         closing.close();

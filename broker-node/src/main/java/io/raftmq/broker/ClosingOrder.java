@@ -35,7 +35,7 @@ final class ClosingOrder implements AutoCloseable {
             try {
                 step.closer().close();
             } catch (Exception e) {
-                LOG.error("{} did not close in order", step.name(), e);
+                LOG.error("{} did not close cleanly", step.name(), e);
             }
         }
     }

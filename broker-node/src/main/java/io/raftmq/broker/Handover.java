@@ -83,7 +83,7 @@ final class Handover {
             }
         } while (left > 0 && System.nanoTime() < deadline);
         if (left > 0) {
-            LOG.warn("{} groups were not taken over in time", left);
+            LOG.warn("leadership of {} Raft groups was not transferred before the timeout", left);
         }
     }
 

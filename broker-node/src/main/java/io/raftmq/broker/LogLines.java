@@ -40,7 +40,7 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
         try {
             return Files.newOutputStream(Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            System.err.println("log.file: cannot be written, so the log goes to standard output: " + e);
+            System.err.println("log.file is not writable; logging to standard output: " + e);
             return System.out;
         }
     }

@@ -37,6 +37,6 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "name a command: server or standalone");
+        throw new ParameterException(spec.commandLine(), "specify a command: server or standalone");
     }
 }

@@ -23,7 +23,7 @@ final class NodeProcess {
         CountDownLatch stop = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(STOPPED);
         BrokerNode node = new BrokerNode(config, new SuddenEnd(log), why -> {
-            log.error("node {}: stops: {}", config.nodeId(), why);
+            log.error("node {}: stopping: {}", config.nodeId(), why);
             exitCode.set(StartException.NOT_TAKEN);
             stop.countDown();
         });
@@ -40,8 +40,8 @@ final class NodeProcess {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            log.error("node {}: unexpected fault while starting", config.nodeId(), e);
-            err.println("cannot start, by a fault of its own: " + e);
+            log.error("node {}: unexpected error during startup", config.nodeId(), e);
+            err.println("cannot start: internal error: " + e);
             err.flush();
             exitCode.set(SuddenEnd.EXIT_CODE);
         }

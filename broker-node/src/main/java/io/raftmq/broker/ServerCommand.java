@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code server --config FILE [--check-config]}. */
 @Command(
         name = "server",
-        description = "Runs a node until it is told to stop.",
+        description = "Runs a node until it is stopped.",
         mixinStandardHelpOptions = true,
         footer = {"", "Example: server --config /etc/raftmq/node.properties --check-config"})
 @SuppressWarnings("NullAway.Init") // the fields are set by picocli before call()
@@ -29,10 +29,12 @@ final class ServerCommand implements Callable<Integer> {
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "Its configuration, a properties file.")
+            description = "The node's configuration, a properties file.")
     private Path file;
 
-    @Option(names = "--check-config", description = "Only check it: prints OK, or every problem, and ends with 0 or 1.")
+    @Option(
+            names = "--check-config",
+            description = "Only validate the configuration: print OK or every problem, and exit with status 0 or 1.")
     private boolean checkOnly;
 
     @Override

@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 /** {@code standalone [--dir DIR] [--port PORT]}: a cluster of one node, without a configuration file. */
 @Command(
         name = "standalone",
-        description = "Runs a cluster of one node, for trying things out.",
+        description = "Runs a single-node cluster for development and evaluation.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Every setting can be given in the environment, see docs/CONFIGURATION.md."})
+        footer = {"", "Every setting can be set by an environment variable; see docs/CONFIGURATION.md."})
 @SuppressWarnings("NullAway.Init") // the fields are set by picocli before call()
 final class StandaloneCommand implements Callable<Integer> {
     private static final int HIGHEST_FIRST_PORT = 65_533;
@@ -28,21 +28,21 @@ final class StandaloneCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "raftmq-data",
-            description = "Its data directory; default ${DEFAULT-VALUE}.")
+            description = "Data directory; default ${DEFAULT-VALUE}.")
     private Path directory;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "9711",
-            description = "Its client port; Raft and HTTP get the two after it; default ${DEFAULT-VALUE}.")
+            description = "Client port; Raft and HTTP use the next two ports; default ${DEFAULT-VALUE}.")
     private int port;
 
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
         if (port < 1 || port > HIGHEST_FIRST_PORT) {
-            err.println("--port: 1 to " + HIGHEST_FIRST_PORT);
+            err.println("--port must be from 1 to " + HIGHEST_FIRST_PORT);
             err.flush();
             return NodeProcess.BAD_CONFIGURATION;
         }

@@ -106,10 +106,9 @@ final class Startup {
                 .map(Directory::peer)
                 .orElse(self);
         if (!known.host().equals(self.host()) || known.port() != self.port()) {
-            throw new IdentityException(
-                    "the cluster knows this data directory at " + known.host() + ":" + known.port()
-                            + ", and this node is at " + self.host() + ":" + self.port()
-                            + ": set advertised.host and raft.port as they were; a data directory cannot change its Raft address");
+            throw new IdentityException("this data directory is registered with Raft address " + known.host() + ":"
+                    + known.port() + ", but the node is configured with " + self.host() + ":" + self.port()
+                    + ": restore advertised.host and raft.port; a data directory cannot change its Raft address");
         }
     }
 

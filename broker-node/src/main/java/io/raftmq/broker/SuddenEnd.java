@@ -33,7 +33,7 @@ final class SuddenEnd implements FaultHandler {
             Function exit = NativeLibrary.getProcess().getFunction("_exit");
             return code -> exit.invokeVoid(new Object[] {code});
         } catch (LinkageError | RuntimeException otherSystem) {
-            log.warn("_exit cannot be called here ({}): a node may hang on a fatal fault", otherSystem.toString());
+            log.warn("_exit is not available ({}): the node may hang on a fatal error", otherSystem.toString());
             return Runtime.getRuntime()::halt;
         }
     }

@@ -237,7 +237,7 @@ class AccessTest {
             try (RaftMqClient nobody = RaftMqClient.connect(options(id).build())) {
                 refused(
                         FailureCode.UNAUTHENTICATED,
-                        "who you are",
+                        "requires authentication",
                         () -> nobody.admin().listTopics());
             }
             try (RaftMqClient wrong = as("admin", "wrong".toCharArray(), id)) {
@@ -311,7 +311,7 @@ class AccessTest {
             }
             refused(
                     FailureCode.UNAUTHENTICATED,
-                    "who you are",
+                    "requires authentication",
                     () -> nobody.admin().createUser(new User("mallory", true, User.Grants.NONE), PASSWORD));
             try (RaftMqClient root = holderOfTheKey()) {
                 root.admin()
@@ -328,7 +328,7 @@ class AccessTest {
             }
             refused(
                     FailureCode.UNAUTHENTICATED,
-                    "who you are",
+                    "requires authentication",
                     () -> nobody.admin().listTopics());
         }
     }

@@ -79,7 +79,7 @@ class AdminHttpTest {
             Nodes.await("the reason", () -> {
                 try {
                     HttpResponse<String> ready = get(port, "/health/ready");
-                    return ready.statusCode() == 503 && ready.body().contains("nodes [2] do not answer yet");
+                    return ready.statusCode() == 503 && ready.body().contains("nodes [2] have not responded yet");
                 } catch (ConnectException notYet) {
                     return false;
                 }
@@ -153,7 +153,7 @@ class AdminHttpTest {
         try (AdminServer server = new AdminServer("127.0.0.1", 0, faulty)) {
             HttpResponse<String> answer = get(server.port(), "/health/ready");
             assertThat(answer.statusCode()).isEqualTo(500);
-            assertThat(answer.body()).contains("its log says which");
+            assertThat(answer.body()).contains("see the node's log");
         }
     }
 

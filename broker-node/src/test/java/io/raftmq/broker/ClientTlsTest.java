@@ -90,7 +90,7 @@ class ClientTlsTest {
         TlsOptions trusting = TlsOptions.trusting(authority.file());
         try (BrokerNode node = Nodes.start(Nodes.config(1, dir.resolve("strict"), settings))) {
             int port = node.clientPort();
-            refused("127.0.0.1:" + port, null, FailureCode.TLS_REQUIRED, "takes only connections with TLS");
+            refused("127.0.0.1:" + port, null, FailureCode.TLS_REQUIRED, "accepts only TLS connections");
             refused(
                     "127.0.0.1:" + port,
                     TlsOptions.trustingTheSystem(),

@@ -47,7 +47,7 @@ class DamagedLogTest {
             assertThat(SingleNode.bodies(node.fetch(uid, 0, 1))).containsExactly(body);
             WireProbe.Reply damaged = node.fetch(uid, 1, 1);
             assertThat(SingleNode.code(damaged)).isEqualTo(ErrorCode.DAMAGED_DATA);
-            assertThat(damaged.failure().getMessage()).contains("damaged");
+            assertThat(damaged.failure().getMessage()).contains("corrupt");
             assertThat(SingleNode.bodies(node.fetch(uid, 2, 1))).containsExactly(body);
             assertThat(SingleNode.bodies(node.fetch(uid, 39, 1))).containsExactly(body);
             assertThat(node.produce(uid, body)).isEqualTo(40);

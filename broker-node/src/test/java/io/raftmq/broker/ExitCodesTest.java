@@ -43,7 +43,7 @@ class ExitCodesTest {
     void aConfigurationThatIsWrong() throws Exception {
         Ended unknown = end(start(Map.of("nod.id", "1")));
         assertThat(unknown.code).isEqualTo(1);
-        assertThat(unknown.output).contains("nod.id: no such setting; did you mean node.id?");
+        assertThat(unknown.output).contains("nod.id: unknown setting; did you mean node.id?");
 
         Ended tooSmall = end(start(Map.of("log.max.bytes", "10MiB"), "--check-config"));
         assertThat(tooSmall.code).isEqualTo(1);
@@ -69,7 +69,7 @@ class ExitCodesTest {
 
         Started node = start(settings);
         Nodes.await("its log elsewhere", () -> Files.readString(node.output).contains("serves clients at"));
-        assertThat(node.output).content().contains("log.file: cannot be written", "standard output");
+        assertThat(node.output).content().contains("log.file is not writable", "standard output");
 
         Files.createDirectory(log.getParent());
         assertThat(end(start(settings, "--check-config")).code).isZero();
@@ -128,7 +128,7 @@ class ExitCodesTest {
         }
         Ended moved = end(start(Map.of()));
         assertThat(moved.code).as(moved.output).isEqualTo(3);
-        assertThat(moved.output).contains("cannot start: ", "set advertised.host and raft.port as they were");
+        assertThat(moved.output).contains("cannot start: ", "restore advertised.host and raft.port");
     }
 
     /** Takes the 20 s for which a node is patient that may have been started anew before its last run was missed. */
@@ -139,7 +139,7 @@ class ExitCodesTest {
             String cluster = "2@127.0.0.1:" + other.view().config().raftPort() + ":" + other.clientPort();
             Ended taken = end(start(Map.of("cluster.initial", cluster)));
             assertThat(taken.code).as(taken.output).isEqualTo(6);
-            assertThat(taken.output).contains("cannot start: the cluster does not take this node: ");
+            assertThat(taken.output).contains("cannot start: the cluster rejected this node: ");
             assertThat(trio.node(1).view().notReadyBecause()).isEmpty();
         }
     }

@@ -148,7 +148,7 @@ class RetentionTest {
     private static void assertBounds(SingleNode node, long uid, ListOffsetsResponse bounds) throws Exception {
         WireProbe.Reply below = node.fetch(uid, bounds.getLogStartOffset() - 1, 0);
         assertThat(SingleNode.code(below)).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
-        assertThat(below.failure().getMessage()).contains("retained " + bounds.getLogStartOffset());
+        assertThat(below.failure().getMessage()).contains("retained range " + bounds.getLogStartOffset());
         assertThat(SingleNode.bodies(node.fetch(uid, bounds.getLogStartOffset(), 0)))
                 .isNotEmpty();
     }

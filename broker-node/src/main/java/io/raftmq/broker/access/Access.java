@@ -105,7 +105,7 @@ public final class Access {
 
     /** What a password is checked with. For an unknown user it is one that fits no password, and always the same. */
     public Verifier verifier(String name, MetadataImage image) {
-        ClusterKey own = Objects.requireNonNull(key, "access is off");
+        ClusterKey own = Objects.requireNonNull(key, "authentication is off");
         Verifier decoy = own.decoy(name); // always made, so that it takes no longer when it is needed
         if (name.equals(ClusterKey.USER)) {
             return own.verifier();

@@ -28,7 +28,11 @@ public final class LoginCounters {
         long now = System.nanoTime();
         if (now - last >= APART_NANOS && loggedAt.compareAndSet(last, now)) {
             String shown = user.substring(0, Math.min(user.length(), 127)).replaceAll("[^\\p{Graph}]", "?");
-            LOG.warn("a login as {} from {} failed; {} since the start", shown, from.getHostAddress(), failed.sum());
+            LOG.warn(
+                    "login as {} from {} failed; {} failed logins since startup",
+                    shown,
+                    from.getHostAddress(),
+                    failed.sum());
         }
     }
 

@@ -139,7 +139,7 @@ public final class AdminServer implements AutoCloseable {
                     .keptForSafety()
                     .forEach(id -> lines.append("\nnot erased ")
                             .append(id)
-                            .append(": this copy has committed entries that the partition's leader lacks"));
+                            .append(": this replica has committed entries that the partition's leader lacks"));
             CorruptionLines.of(shown.store().scrubber(), shown.meta().image())
                     .forEach(line -> lines.append('\n').append(line));
         }
@@ -164,11 +164,8 @@ public final class AdminServer implements AutoCloseable {
         try {
             return asked.get();
         } catch (RuntimeException e) {
-            LOG.error("http {}: unexpected fault", exchange.getRequestURI(), e);
-            return new Page(
-                    HttpURLConnection.HTTP_INTERNAL_ERROR,
-                    PLAIN,
-                    "the node met a fault of its own; its log says which\n");
+            LOG.error("http {}: unexpected error", exchange.getRequestURI(), e);
+            return new Page(HttpURLConnection.HTTP_INTERNAL_ERROR, PLAIN, "internal error; see the node's log\n");
         }
     }
 }

@@ -11,11 +11,14 @@ final class ClaimMetrics {
         FeatureCounts<ClaimCounters> counts =
                 new FeatureCounts<>(registry, claims, "raftmq.claims.", FeatureCounts.LED_HERE);
         counts.add("granted", "Claims granted", ClaimCounters::grants);
-        counts.add("in.progress", "Claimants told that another is at it", ClaimCounters::inProgress);
-        counts.add("already.done", "Claimants told that it was done", ClaimCounters::alreadyDone);
+        counts.add(
+                "in.progress",
+                "Claim requests refused because another consumer holds the claim",
+                ClaimCounters::inProgress);
+        counts.add("already.done", "Claim requests for keys that were already processed", ClaimCounters::alreadyDone);
         counts.add("renewed", "Claims renewed", ClaimCounters::renewals);
-        counts.add("succeeded", "Claims kept as succeeded", ClaimCounters::successes);
-        counts.add("released", "Claims given up", ClaimCounters::releases);
-        counts.add("lost", "Holders whose claim was another's by then", ClaimCounters::losses);
+        counts.add("succeeded", "Claims recorded as succeeded", ClaimCounters::successes);
+        counts.add("released", "Claims released", ClaimCounters::releases);
+        counts.add("lost", "Requests from holders that had lost their claim", ClaimCounters::losses);
     }
 }

@@ -10,15 +10,15 @@ final class DirectReadMetrics {
         FeatureCounts<NodeView> counts = new FeatureCounts<>(registry, node, "raftmq.log.direct.read.", "");
         counts.add(
                 "bytes",
-                "Bytes read past the page cache",
+                "Bytes read with direct I/O",
                 n -> n.store().directReads().bytes());
         counts.add(
                 "without.memory",
-                "Entries left to the page cache, since answers that had not left yet held the memory to read them into",
+                "Entries read through the page cache because responses in flight held all direct read buffers",
                 n -> n.store().directReads().withoutMemory());
         counts.add(
                 "failed",
-                "Entries left to the page cache, since reading past it failed",
+                "Entries read through the page cache because the direct read failed",
                 n -> n.store().directReads().failed());
     }
 }

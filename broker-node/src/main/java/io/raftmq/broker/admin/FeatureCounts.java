@@ -11,7 +11,7 @@ import java.util.function.ToDoubleFunction;
  * @param where what all their descriptions end with
  */
 record FeatureCounts<T>(MeterRegistry registry, T counters, String prefix, String where) {
-    static final String LED_HERE = ", at partitions led here";
+    static final String LED_HERE = ", in partitions this node leads";
 
     void add(String name, String description, ToDoubleFunction<T> value) {
         FunctionCounter.builder(prefix + name, counters, value)

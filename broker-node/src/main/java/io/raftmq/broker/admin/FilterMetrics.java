@@ -9,13 +9,13 @@ final class FilterMetrics {
 
     static void register(MeterRegistry registry, FilterCounters filters) {
         FeatureCounts<FilterCounters> counts = new FeatureCounts<>(registry, filters, "raftmq.filter.", "");
-        counts.add("examined", "Messages that a filter looked at", FilterCounters::examined);
-        counts.add("passed", "Messages that passed a filter", FilterCounters::passed);
+        counts.add("examined", "Messages evaluated by a filter", FilterCounters::examined);
+        counts.add("passed", "Messages that matched a filter", FilterCounters::passed);
         counts.add(
                 "skipped.unread",
-                "Messages left out by their batch's summary of tags, without being read",
+                "Messages skipped without a read, using their batch's tag summary",
                 FilterCounters::skippedUnread);
-        counts.add("unreadable", "Batches whose messages a filter could not read", FilterCounters::unreadable);
-        counts.add("nanos", "Nanoseconds that filters spent on reading and looking", FilterCounters::nanos);
+        counts.add("unreadable", "Batches that a filter could not decode", FilterCounters::unreadable);
+        counts.add("nanos", "Nanoseconds spent reading and evaluating messages for filters", FilterCounters::nanos);
     }
 }

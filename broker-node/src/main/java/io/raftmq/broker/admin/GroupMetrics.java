@@ -40,12 +40,13 @@ final class GroupMetrics {
     GroupMetrics(NodeView node, MeterRegistry registry) {
         this.node = node;
         this.registry = registry;
-        lag = gauge("raftmq.group.lag", "Messages a group has not consumed in partitions led here", registry);
-        assigned = gauge("raftmq.group.partitions.assigned", "Partitions of a group that a member owns", registry);
-        leaving = gauge(
-                "raftmq.group.partitions.leaving",
-                "Partitions whose owner is to hand them to another member",
+        lag = gauge(
+                "raftmq.group.lag",
+                "Consumer lag: messages a group has not consumed, in partitions this node leads",
                 registry);
+        assigned = gauge(
+                "raftmq.group.partitions.assigned", "Partitions assigned to a member of the consumer group", registry);
+        leaving = gauge("raftmq.group.partitions.leaving", "Partitions being reassigned to another member", registry);
     }
 
     private static MultiGauge gauge(String name, String description, MeterRegistry registry) {
@@ -111,7 +112,7 @@ final class GroupMetrics {
                             SKIPPED,
                             node.counters(),
                             counters -> counters.skipped().of(group))
-                    .description("Messages that retention or a full disk took before the group had consumed them")
+                    .description("Messages deleted by retention or disk pressure before the group consumed them")
                     .tag("group", group)
                     .register(registry);
         }

@@ -9,7 +9,7 @@ final class MachineMetrics {
 
     static void register(MeterRegistry registry, NodeView node) {
         Gauge.builder("raftmq.disk.stalled.seconds", node, n -> n.store().diskStalledMillis() / 1000.0)
-                .description("For how long the log's write or sync in progress has not returned")
+                .description("Duration of the CommitLog write or fsync in progress")
                 .register(registry);
         Gauge.builder("raftmq.clock.offset.seconds", node, n -> n.store().clockOffsetMillis() / 1000.0)
                 .description("How far this node's clock is ahead of the median of the other nodes' clocks")

@@ -18,129 +18,129 @@ final class NodeMetrics implements AutoCloseable {
         groups = new GroupMetrics(node, registry);
         count(
                 "raftmq.stored.messages",
-                "Messages stored by partitions led here",
+                "Messages stored by partitions this node leads",
                 node,
                 n -> n.counters().storedMessages());
         count(
                 "raftmq.stored.bytes",
-                "Bytes of batches stored by partitions led here",
+                "Bytes of batches stored by partitions this node leads",
                 node,
                 n -> n.counters().storedBytes());
         count(
                 "raftmq.served.bytes",
-                "Bytes of batches sent to readers",
+                "Bytes of batches sent to consumers",
                 node,
                 n -> n.counters().servedBytes());
         DurationMetrics.register(
                 registry,
                 "raftmq_send_seconds",
-                "Sends that succeeded, at partitions led here, from their arrival until their answer",
+                "Latency of successful sends from request to response, in partitions this node leads",
                 node.counters().sends());
         DurationMetrics.register(
                 registry,
                 "raftmq_log_write_seconds",
-                "Writes to the CommitLog, with the sync that those who wait for them need",
+                "Latency of CommitLog writes, including fsync where required",
                 node.store().logWrites());
         TransactionMetrics.register(registry, node);
         count(
                 "raftmq.damaged.reads",
-                "Reads refused because stored bytes fail their CRC",
+                "Reads refused because stored bytes failed their CRC check",
                 node,
                 n -> n.counters().damagedReads());
         count(
                 "raftmq.partition.refused",
-                "Requests refused at a partition's bounds",
+                "Requests refused by a partition's limits (backpressure)",
                 node,
                 n -> n.counters().refused());
         count(
                 "raftmq.expired.messages",
-                "Messages a group did not get since their time to live was over",
+                "Messages not delivered to a group because their time to live expired",
                 node,
                 n -> n.counters().expired());
         count(
                 "raftmq.timers.fired",
-                "Timed messages that joined their queue",
+                "Delayed messages released to their queue",
                 node,
                 n -> n.counters().timers().firedMessages());
         count(
                 "raftmq.timers.cancelled",
-                "Timed messages cancelled",
+                "Delayed messages cancelled",
                 node,
                 n -> n.counters().timers().cancelledMessages());
         count(
                 "raftmq.timers.full.chunks",
-                "Times that as many timers were due at once as are fired at once, or more",
+                "Timer releases that reached the batch limit",
                 node,
                 n -> n.counters().timers().fullChunks());
         count(
                 "raftmq.timers.late.ms",
-                "Milliseconds by which timed messages were late, all together",
+                "Total lateness of delayed messages, in milliseconds",
                 node,
                 n -> n.counters().timers().lateMs());
         gauge(
                 "raftmq.timers.late.most.ms",
-                "The most by which a timed message was late since the start",
+                "Maximum lateness of a delayed message since startup",
                 node,
                 n -> n.counters().timers().mostLateMs());
         gauge(
                 "raftmq.timers.pending",
-                "Timed messages that wait for their time in partitions led here",
+                "Delayed messages not yet due, in partitions this node leads",
                 node,
                 NodeMetrics::pendingTimers);
         count(
                 "raftmq.carried.bytes",
-                "Bytes of batches stored once more because something still refers to them",
+                "Bytes of batches rewritten at the log's end because they are still referenced",
                 node,
                 n -> n.counters().timers().carriedBytes());
         count(
                 "raftmq.net.requests",
-                "Requests that arrived",
+                "Requests received",
                 node,
                 n -> n.server().counters().requests());
         count(
                 "raftmq.net.refused",
-                "Requests and connections refused at the node's bounds",
+                "Requests and connections refused by the node's limits (backpressure)",
                 node,
                 n -> n.server().counters().refused());
         count(
                 "raftmq.net.malformed",
-                "Connections ended by bytes that were no request",
+                "Connections closed because of a protocol error",
                 node,
                 n -> n.server().counters().malformed());
         count(
                 "raftmq.access.logins",
-                "Logins that succeeded",
+                "Successful logins",
                 node,
                 n -> n.access().counters().logins());
         count(
                 "raftmq.access.logins.failed",
-                "Logins with a wrong user or password",
+                "Logins that failed because of a wrong user name or password",
                 node,
                 n -> n.access().counters().failedLogins());
         count(
                 "raftmq.access.refused",
-                "Requests refused for want of a login or a grant",
+                "Requests refused as unauthenticated or unauthorized",
                 node,
                 n -> n.access().counters().refused());
         FilterMetrics.register(registry, node.counters().filters());
         count(
                 "raftmq.dedupe.repeats",
-                "Messages not stored, since their dedupe keys were known",
+                "Messages not stored because their dedupe key was a duplicate",
                 node,
                 n -> n.counters().repeatedMessages());
         count(
                 "raftmq.quota.refused.sends",
-                "Sends told to wait by a quota",
+                "Sends throttled by a quota",
                 node,
                 n -> n.quotas().refusedSends());
         count(
                 "raftmq.quota.refused.receives",
-                "Receives and fetches told to wait by a quota",
+                "Receives and fetches throttled by a quota",
                 node,
                 n -> n.quotas().refusedReceives());
         count(
                 "raftmq.catch.up.held.back.seconds",
-                "Seconds for which old messages were held back from their readers, since others sent",
+                "Seconds for which catch-up reads were throttled in favor of producers",
                 node,
                 n -> n.counters().heldBackSeconds());
         DirectReadMetrics.register(registry, node);
@@ -153,51 +153,55 @@ final class NodeMetrics implements AutoCloseable {
         ReplicaMetrics.register(registry, node);
         gauge(
                 "raftmq.net.connections",
-                "Connections open",
+                "Open connections",
                 node,
                 n -> n.server().openConnections());
         gauge(
                 "raftmq.net.request.bytes",
-                "Bytes of requests that wait for answers",
+                "Bytes of requests in flight",
                 node,
                 n -> n.server().requestBytes());
         gauge(
                 "raftmq.partitions",
-                "Partitions with a replica here",
+                "Partitions with a replica on this node",
                 node,
                 n -> n.partitions().all().size());
-        gauge("raftmq.partitions.led", "Partitions led here", node, NodeMetrics::led);
+        gauge("raftmq.partitions.led", "Partitions this node leads", node, NodeMetrics::led);
         gauge(
                 "raftmq.partitions.quarantined",
-                "Replicas that are out of action: corrupt, or failed and waiting for a restart",
+                "Offline replicas: corrupt, or failed and waiting for a restart",
                 node,
                 n -> n.host().quarantined().size());
         gauge(
                 "raftmq.requests.waiting",
-                "Requests at partitions led here that wait for answers",
+                "Requests in flight, in partitions this node leads",
                 node,
                 n -> n.partitions().all().stream()
                         .mapToInt(partition -> partition.waitingRequests())
                         .sum());
-        gauge("raftmq.lanes.busy", "Lanes with outstanding messages", node, n -> lanes(n, LaneCounts::busy));
+        gauge(
+                "raftmq.lanes.busy",
+                "FIFO message groups with outstanding messages",
+                node,
+                n -> lanes(n, LaneCounts::busy));
         gauge(
                 "raftmq.lanes.blocked",
-                "Lanes whose first message failed and rests before its next delivery",
+                "FIFO message groups whose first message is in retry backoff",
                 node,
                 n -> lanes(n, LaneCounts::blocked));
         gauge(
                 "raftmq.lanes.parked.messages",
-                "Messages that wait for earlier ones of their message group",
+                "Messages waiting for earlier messages of their FIFO message group",
                 node,
                 n -> lanes(n, LaneCounts::parked));
         gauge(
                 "raftmq.disk.used.percent",
-                "Use of the disk, or of the log's own bound if that is more",
+                "Disk usage, or usage of the CommitLog's size limit if that is higher",
                 node,
                 n -> n.disk().usedPercent());
         count(
                 "raftmq.state.flushes",
-                "Flushes of the state (RocksDB) that the node asked for",
+                "RocksDB flushes requested by the node",
                 node,
                 n -> n.store().stats().stateFlushes());
         gauge(
@@ -207,7 +211,7 @@ final class NodeMetrics implements AutoCloseable {
                 n -> n.store().stats().logBytes());
         gauge(
                 "raftmq.metadata.index",
-                "Raft index of the metadata applied here",
+                "Raft index of the last metadata entry applied on this node",
                 node,
                 n -> n.meta().image().index());
     }

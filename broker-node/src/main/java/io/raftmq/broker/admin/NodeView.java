@@ -47,18 +47,18 @@ public record NodeView(
             reasons.add("not registered with the metadata group");
         }
         if (meta.leader().isEmpty()) {
-            reasons.add("no leader of the metadata group is known");
+            reasons.add("the metadata group has no known leader");
         }
         if (!host.isCaughtUpWithMetadata()) {
-            reasons.add("replicas placed here are not started yet");
+            reasons.add("replicas assigned to this node have not started yet");
         }
         long leaderless = leaderless();
         if (leaderless > 0) {
-            reasons.add(leaderless + " replicas know no leader");
+            reasons.add(leaderless + " replicas have no known leader");
         }
         int behind = host.behind();
         if (behind > 0) {
-            reasons.add(behind + " replicas have yet to catch up with their leaders");
+            reasons.add(behind + " replicas are still catching up with their leaders");
         }
         return reasons;
     }

@@ -17,10 +17,10 @@ final class ReplicaMetrics {
 
     static void register(MeterRegistry registry, NodeView node) {
         Gauge.builder("raftmq.partitions.under.replicated", node, ReplicaMetrics::underReplicated)
-                .description("Partitions led here of which a replica is missing, down or far behind")
+                .description("Partitions this node leads that have a missing, offline or lagging replica")
                 .register(registry);
         Gauge.builder("raftmq.partitions.leaderless", node, NodeView::leaderless)
-                .description("Partitions with a replica here that knows no leader")
+                .description("Partitions whose replica on this node has no known leader")
                 .register(registry);
         Gauge.builder(
                         "raftmq.partitions.limit",
@@ -32,7 +32,7 @@ final class ReplicaMetrics {
                         "raftmq.partitions.over.limit",
                         node,
                         n -> n.host().replicaLimit().waiting().size())
-                .description("Replicas placed here that are not started because of the node's limit")
+                .description("Replicas assigned to this node but not started because of its replica limit")
                 .register(registry);
     }
 

@@ -11,13 +11,14 @@ final class ScrubMetrics {
 
     static void register(MeterRegistry registry, Scrubber scrubber) {
         FeatureCounts<Scrubber> counts = new FeatureCounts<>(registry, scrubber, "raftmq.", "");
-        counts.add("scrub.read.bytes", "Bytes that scrub passes have read", Scrubber::bytesRead);
+        counts.add("scrub.read.bytes", "Bytes read by scrub passes", Scrubber::bytesRead);
         counts.add("entries.repaired", "Corrupt log entries replaced by a peer's copy", Scrubber::entriesRepaired);
         gauge(
                 registry,
                 scrubber,
                 "raftmq.scrub.age.seconds",
-                "Time since the last full scrub pass ended; before the first, since the node first ran with a scrub",
+                "Time since the last full scrub pass ended or, before the first pass, since scrubbing was"
+                        + " first enabled",
                 s -> s.age().toSeconds());
         gauge(
                 registry,

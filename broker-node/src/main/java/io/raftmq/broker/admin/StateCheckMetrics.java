@@ -12,11 +12,13 @@ final class StateCheckMetrics {
                 new FeatureCounts<>(registry, node.store().stateChecks().counters(), "raftmq.state.", "");
         counts.add(
                 "checks",
-                "Checks in which the state of a replica here was compared with others",
+                "State checks that compared a replica on this node with other replicas",
                 CheckCounters::checks);
-        counts.add("mismatches", "Of these, checks in which the replicas differed", CheckCounters::mismatches);
+        counts.add("mismatches", "State checks that found a mismatch between replicas", CheckCounters::mismatches);
         counts.add(
-                "checks.incomplete", "Checks led here in which a voter delivered no hash", CheckCounters::incomplete);
+                "checks.incomplete",
+                "State checks led by this node in which a voter returned no hash",
+                CheckCounters::incomplete);
         counts.add("hashed.bytes", "Bytes of state hashed for checks", CheckCounters::hashedBytes);
     }
 }

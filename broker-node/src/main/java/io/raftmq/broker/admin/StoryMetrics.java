@@ -9,7 +9,7 @@ final class StoryMetrics {
 
     static void register(MeterRegistry registry, StoryCounters stories) {
         FeatureCounts<StoryCounters> counts = new FeatureCounts<>(registry, stories, "raftmq.", FeatureCounts.LED_HERE);
-        counts.add("stories.told", "Stories of messages asked for", StoryCounters::stories);
+        counts.add("stories.told", "Message trace requests", StoryCounters::stories);
         counts.add("redelivered", "Messages redelivered on demand", StoryCounters::redeliveries);
         counts.add("redeliveries.refused", "Redeliveries refused", StoryCounters::refusals);
     }

@@ -12,13 +12,17 @@ final class TransactionMetrics {
         FeatureCounts<TransactionCounters> counts =
                 new FeatureCounts<>(registry, node.counters().transactions(), "raftmq.transactions.", "");
         counts.add("begun", "Half messages stored", TransactionCounters::begun);
-        counts.add("committed", "Ends answered as committed", TransactionCounters::committed);
-        counts.add("rolledback", "Ends answered as rolled back", TransactionCounters::rolledBack);
-        counts.add("expired", "Rolled back because nobody decided in time", TransactionCounters::expired);
-        counts.add("checks", "Questions handed to producers", TransactionCounters::asked);
-        counts.add("refused", "Ends that did not count", TransactionCounters::refused);
+        counts.add("committed", "End-transaction requests that resulted in a commit", TransactionCounters::committed);
+        counts.add(
+                "rolledback", "End-transaction requests that resulted in a rollback", TransactionCounters::rolledBack);
+        counts.add(
+                "expired",
+                "Transactions rolled back because they were not resolved in time",
+                TransactionCounters::expired);
+        counts.add("checks", "Transaction checks sent to producers", TransactionCounters::asked);
+        counts.add("refused", "End-transaction requests that were rejected", TransactionCounters::refused);
         Gauge.builder("raftmq.transactions.open", node, TransactionMetrics::open)
-                .description("Transactions without a decision, at partitions led here")
+                .description("Unresolved transactions, in partitions this node leads")
                 .register(registry);
     }
 

@@ -77,7 +77,7 @@ public final class ClusterEntry {
             if (step instanceof BootstrapStep.Found found) {
                 directory.become(found.identity());
                 LOG.info(
-                        "node {}: founds cluster {}",
+                        "node {}: creating cluster {}",
                         config.nodeId(),
                         found.identity().clusterId());
             } else if (step instanceof BootstrapStep.Join join) {
@@ -119,7 +119,7 @@ public final class ClusterEntry {
             try {
                 lastAnswers.put(id, peer(answer.join()));
             } catch (CompletionException | IllegalArgumentException e) {
-                LOG.debug("node {}: node {} does not answer: {}", config.nodeId(), id, e.getMessage());
+                LOG.debug("node {}: node {} does not respond: {}", config.nodeId(), id, e.getMessage());
                 if (e.getCause() instanceof PeerFailureException failure && !failure.isSilence()) {
                     refusal = "node " + id + ": " + failure.getMessage();
                 }
@@ -139,7 +139,7 @@ public final class ClusterEntry {
                 directory.become(
                         directory.identity().asMember(join.clusterId(), answer.getIncarnation(), join.founders()));
                 LOG.info(
-                        "node {}: joins cluster {} as incarnation {}",
+                        "node {}: joining cluster {} as incarnation {}",
                         config.nodeId(),
                         join.clusterId(),
                         answer.getIncarnation());
@@ -197,15 +197,15 @@ public final class ClusterEntry {
         }
         boolean patient = inUse && System.nanoTime() - idInUseSince < ID_IN_USE_PATIENCE_NANOS;
         if (failure.code().retry() == ErrorCode.Retry.NEVER && !patient) {
-            throw new NotTakenException("the cluster does not take this node: " + failure.getMessage(), failure);
+            throw new NotTakenException("the cluster rejected this node: " + failure.getMessage(), failure);
         }
-        return "the cluster does not take this node yet: " + failure.code() + ": " + failure.getMessage();
+        return "the cluster has not accepted this node yet: " + failure.code() + ": " + failure.getMessage();
     }
 
     private void waitFor(String why) throws InterruptedException {
         // The same wait is told once, whatever its details count down.
         if (!beginning(why).equals(beginning(waitsFor))) {
-            LOG.info("node {}: waits: {}", config.nodeId(), why);
+            LOG.info("node {}: waiting: {}", config.nodeId(), why);
         }
         waitsFor = why;
         Thread.sleep(PAUSE_MS);

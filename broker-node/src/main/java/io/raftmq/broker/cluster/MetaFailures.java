@@ -35,7 +35,7 @@ public final class MetaFailures {
                             .setPort(node.client().port())));
             return failure.build();
         }
-        return Failures.of(ErrorCode.INTERNAL, "the metadata group's node met a fault of its own: " + cause);
+        return Failures.of(ErrorCode.INTERNAL, "internal error in the metadata group: " + cause);
     }
 
     /** Whether another node, or the next moment, may serve the same request. */

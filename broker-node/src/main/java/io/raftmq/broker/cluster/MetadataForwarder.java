@@ -103,7 +103,7 @@ public final class MetadataForwarder {
                 .or(() -> initial(leader));
         if (endpoint.isEmpty()) {
             return CompletableFuture.failedFuture(
-                    new MetaException(ErrorCode.NOT_META_LEADER, "no node is known to lead the metadata group"));
+                    new MetaException(ErrorCode.NOT_META_LEADER, "the metadata group has no known leader"));
         }
         CompletableFuture<? extends Message> answer = links.call(
                 endpoint.get().host(),
@@ -123,7 +123,8 @@ public final class MetadataForwarder {
         int leader = meta.leaderNode();
         if (leader != asked && leader != RouteAnswers.NO_NODE) {
             answer.completeExceptionally(new MetaException(
-                    ErrorCode.NOT_META_LEADER, "node " + asked + " had not answered when node " + leader + " led"));
+                    ErrorCode.NOT_META_LEADER,
+                    "node " + asked + " had not responded when node " + leader + " became leader"));
         } else {
             timer.schedule(() -> giveUpOnceDeposed(asked, answer), RETRY_MS, TimeUnit.MILLISECONDS);
         }

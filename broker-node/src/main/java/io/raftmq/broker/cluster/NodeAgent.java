@@ -109,10 +109,9 @@ public final class NodeAgent {
 
     private void registered(RegisterNodeResponse answer) {
         if (answer.getIncarnation() != incarnation) {
-            stopNode.accept("the cluster knows this data directory as incarnation " + answer.getIncarnation()
-                    + ", it says " + incarnation
-                    + " itself: check that data.dir is this node's current directory, and no copy. "
-                    + Corruption.ADVICE);
+            stopNode.accept("this data directory is registered as incarnation " + answer.getIncarnation()
+                    + " but contains incarnation " + incarnation
+                    + ": check that data.dir is this node's current directory and not a copy. " + Corruption.ADVICE);
             return;
         }
         LOG.info("node {}: registered, epoch {}", registration.getNode().getId(), answer.getEpoch());
@@ -131,7 +130,7 @@ public final class NodeAgent {
                 inUse && System.nanoTime() - idInUseSince < TimeUnit.MILLISECONDS.toNanos(ID_IN_USE_PATIENCE_MS);
         boolean forGood = code.retry() == ErrorCode.Retry.NEVER && !patient;
         if (forGood) {
-            stopNode.accept("the cluster does not take this node: " + failure.getMessage());
+            stopNode.accept("the cluster rejected this node: " + failure.getMessage());
             return;
         }
         LOG.warn("node {}: not registered yet: {}", registration.getNode().getId(), failure.getMessage());

@@ -44,7 +44,7 @@ public final class PartitionReports {
         try {
             timer.execute(() -> take(id, report));
         } catch (RejectedExecutionException e) {
-            LOG.debug("node {}: stopping, the report of group {} is not sent", nodeId, id);
+            LOG.debug("node {}: stopping; the report for group {} is not sent", nodeId, id);
         }
     }
 

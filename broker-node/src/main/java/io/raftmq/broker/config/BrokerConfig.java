@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a node is told at its start: typed, checked as a whole, immutable. What each value means and its default are
- * in {@link Setting}.
+ * A node's startup configuration: typed, validated as a whole and immutable. {@link Setting} documents each value and
+ * its default.
  */
 public record BrokerConfig(
         int nodeId,
@@ -48,13 +48,13 @@ public record BrokerConfig(
     /**
      * TLS on the client port: {@code off}, {@code accept}, {@code prefer} or {@code require}, and the files it needs.
      *
-     * @param authority empty: whoever Java trusts
-     * @param clientCertificates whether clients must show a certificate of the authority
+     * @param authority the CA certificates; empty for Java's default trust store
+     * @param clientCertificates whether clients must present a certificate signed by that CA
      */
     public record ClientTls(String mode, Path certificate, Path key, Path authority, boolean clientCertificates) {
         private static final List<String> CERTIFICATES = List.of("none", "require");
 
-        /** The authority's file; null: whoever Java trusts. */
+        /** Returns the CA file, or null for Java's default trust store. */
         public @Nullable Path trusted() {
             return authority.toString().isEmpty() ? null : authority;
         }
@@ -65,12 +65,12 @@ public record BrokerConfig(
         private static final List<String> MODES = List.of("off", "accept", "prefer", "require");
     }
 
-    /** Who is asked for credentials: {@code off}, {@code accept} or {@code require}, and the file with the key of the nodes. */
+    /** Authentication: {@code off}, {@code accept} or {@code require}, and the file with the nodes' shared key. */
     public record Access(String mode, Path keyFile) {
         private static final List<String> MODES = List.of("off", "accept", "require");
     }
 
-    /** The CommitLog and its disk. Sizes in bytes, -1 = without limit; percent of the file system in use. */
+    /** The CommitLog and its disk. Sizes are in bytes, -1 for unlimited; percentages are file system usage. */
     public record Storage(
             long segmentBytes,
             long maxBytes,
@@ -80,24 +80,24 @@ public record BrokerConfig(
             int refusePercent,
             Duration scrubInterval,
             long scrubRate) {
-        /** Bytes a second. */
+        /** The minimum scrub rate, in bytes per second. */
         public static final long LEAST_SCRUB_RATE = 64 << 10;
-        /** Segments that sends leave free: freeing space needs space. */
+        /** Segments that sends may not use, because reclaiming space needs free space. */
         public static final int RESERVED_SEGMENTS = 2;
-        /** A log of fewer segments takes nothing: one is written, one is made ready. */
+        /** The smallest usable log: the reserved segments, one being written and one being prepared. */
         static final int LEAST_SEGMENTS = RESERVED_SEGMENTS + 2;
 
-        /** With the default scrub. */
+        /** Uses the default scrub settings. */
         public Storage(
                 long segmentBytes, long maxBytes, long spareBytes, boolean direct, int trimPercent, int refusePercent) {
             this(segmentBytes, maxBytes, spareBytes, direct, trimPercent, refusePercent, Duration.ofDays(1), 8 << 20);
         }
     }
 
-    /** What a topic gets that is created without values of its own; -1 = without limit. */
+    /** Defaults for new topics; -1 for unlimited. */
     public record TopicDefaults(long retentionMs, long retentionBytes, boolean autoCreate, int partitions) {}
 
-    /** The client port's bounds; zero request memory = a share of the heap. */
+    /** Limits of the client port. A request memory of 0 means a share of the heap. */
     public record Net(
             int maxFrameBytes,
             int maxConnections,
@@ -107,7 +107,7 @@ public record BrokerConfig(
             long maxInFlightBytes,
             long maxRequestMemory) {}
 
-    /** The bounds of one partition's queues, and of waiting; its periods. */
+    /** Per-partition queue limits, timeouts and intervals. */
     public record Limits(
             Duration requestTimeout,
             long backlogBytes,
@@ -121,7 +121,7 @@ public record BrokerConfig(
             Duration stateCheckInterval,
             long copyBytesPerSecond,
             int maxReplicas) {
-        /** With the defaults of the later settings. */
+        /** Uses the defaults for the remaining settings. */
         public Limits(
                 Duration requestTimeout,
                 long backlogBytes,
@@ -147,7 +147,7 @@ public record BrokerConfig(
                     0);
         }
 
-        /** {@code node.max-replicas}, or what this JVM's heap holds if that is 0. */
+        /** Returns {@code node.max-replicas} or, if that is 0, the limit derived from this JVM's heap size. */
         public int replicaLimit() {
             return maxReplicas > 0
                     ? maxReplicas
@@ -187,7 +187,7 @@ public record BrokerConfig(
         return config;
     }
 
-    /** This node and the others of the initial list. */
+    /** Returns the nodes of {@code cluster.initial} other than this one. */
     public List<NodeEndpoint> otherInitialNodes() {
         return initialNodes.stream().filter(node -> node.id() != nodeId).toList();
     }
@@ -266,15 +266,16 @@ public record BrokerConfig(
         if (advertisedHost.equals("0.0.0.0") || advertisedHost.equals("::")) {
             values.problem(
                     Setting.ADVERTISED_HOST,
-                    "must be given when listen.host is " + listenHost + ": nobody can connect to it");
+                    "is required when listen.host is " + listenHost + ": clients cannot connect to a wildcard address");
         }
         if (advertisedHost.indexOf(':') >= 0) {
             values.problem(
                     Setting.ADVERTISED_HOST,
-                    "'" + advertisedHost + "': nodes speak IPv4; give such an address, or a name that has one");
+                    "'" + advertisedHost
+                            + "': nodes communicate over IPv4; use an IPv4 address or a name that resolves to one");
         }
         if (!access.mode.equals("off") && access.keyFile.toString().isEmpty()) {
-            values.problem(Setting.ACCESS_KEY_FILE, "must be given with access=" + access.mode);
+            values.problem(Setting.ACCESS_KEY_FILE, "is required with access=" + access.mode);
         }
         if (clientPort == raftPort || (httpPort > 0 && (httpPort == clientPort || httpPort == raftPort))) {
             values.problem(Setting.CLIENT_PORT, "client.port, raft.port and http.port must differ");
@@ -289,21 +290,21 @@ public record BrokerConfig(
         if (clientTls.clientCertificates && clientTls.trusted() == null) {
             values.problem(
                     Setting.CLIENT_TLS_AUTHORITY,
-                    "must be given when client.tls.client-certificates is require: anybody can have a certificate that Java"
-                            + " trusts");
+                    "is required when client.tls.client-certificates is require: Java's default trust store"
+                            + " would accept any publicly issued certificate");
         }
         if (storage.maxBytes >= 0 && storage.maxBytes / storage.segmentBytes < Storage.LEAST_SEGMENTS) {
             values.problem(
                     Setting.LOG_MAX_BYTES,
-                    "is too small: it must hold " + Storage.LEAST_SEGMENTS + " segments of log.segment.bytes, "
-                            + Storage.LEAST_SEGMENTS * storage.segmentBytes + " bytes at least; or -1 for no limit");
+                    "is too small: it must hold " + Storage.LEAST_SEGMENTS + " segments of log.segment.bytes (at least "
+                            + Storage.LEAST_SEGMENTS * storage.segmentBytes + " bytes), or be -1 for no limit");
         }
         if (storage.refusePercent < storage.trimPercent) {
             values.problem(Setting.DISK_REFUSE_PERCENT, "must not be below disk.trim.percent");
         }
         long ids = initialNodes.stream().mapToInt(NodeEndpoint::id).distinct().count();
         if (ids != initialNodes.size()) {
-            values.problem(Setting.CLUSTER_INITIAL, "names a node id twice");
+            values.problem(Setting.CLUSTER_INITIAL, "contains a duplicate node id");
         }
         for (NodeEndpoint node : initialNodes) {
             if (node.id() == nodeId
@@ -312,7 +313,7 @@ public record BrokerConfig(
                             || (clientPort != 0 && node.clientPort() != clientPort))) {
                 values.problem(
                         Setting.CLUSTER_INITIAL,
-                        "says " + node + ", but this node is " + nodeId + "@" + advertisedHost + ":" + raftPort + ":"
+                        "lists " + node + ", but this node is " + nodeId + "@" + advertisedHost + ":" + raftPort + ":"
                                 + clientPort);
             }
         }
@@ -321,7 +322,7 @@ public record BrokerConfig(
     private static void needFiles(SettingValues values, Setting tls, Setting... files) {
         for (Setting file : files) {
             if (!values.text(tls).equals("off") && values.text(file).isEmpty()) {
-                values.problem(file, "must be given when " + tls.key() + " is not off");
+                values.problem(file, "is required when " + tls.key() + " is not off");
             }
         }
     }

@@ -15,123 +15,128 @@ public enum Setting {
             null,
             1,
             65_535,
-            "This node's number; unique in the cluster, and never changed."),
+            "This node's id. Must be unique in the cluster and must never change."),
     DATA_DIR(
             "data.dir",
             ValueKind.PATH,
             null,
-            "The directory of everything this node keeps. One process uses it at a time, and it belongs to one node"
-                    + " id."),
+            "The directory for all of this node's data. It belongs to one node id, and only one process"
+                    + " can use it at a time."),
     NODE_LOOPS(
             "node.loops",
             ValueKind.INTEGER,
             "0",
             0,
             256,
-            "Event loops: threads that read and write sockets and own partitions; each connection and each partition is"
-                    + " pinned to one. 0: one for every two cores."),
+            "Number of event loop threads, which handle socket I/O and run partitions; each connection"
+                    + " and each partition is pinned to one. 0: one for every two cores."),
     NODE_MAX_REPLICAS(
             "node.max-replicas",
             ValueKind.INTEGER,
             "0",
             0,
             1_000_000,
-            "Partition replicas this node can hold: no more are placed on it, and it starts no more. 0: one for each 128 KiB"
-                    + " of heap beyond the first 32 MiB."),
+            "Maximum number of partition replicas on this node; no more are assigned to it or started."
+                    + " 0: one for each 128 KiB of heap beyond the first 32 MiB."),
     LISTEN_HOST(
             "listen.host",
             ValueKind.HOST,
             "127.0.0.1",
             "The address all three ports are bound to; 0.0.0.0 binds every interface."),
-    CLIENT_PORT("client.port", ValueKind.INTEGER, "9711", 0, 65_535, "Port for clients. 0 takes a free one (tests)."),
+    CLIENT_PORT(
+            "client.port", ValueKind.INTEGER, "9711", 0, 65_535, "Port for clients. 0 picks a free port (for tests)."),
     CLIENT_TLS(
             "client.tls",
             ValueKind.TEXT,
             "off",
-            "TLS on the client port: off; accept (taken with and without; other nodes are called without); prefer (taken"
-                    + " with and without; other nodes are called with); require. A running cluster goes from one to the next,"
-                    + " node by node."),
+            "TLS on the client port: off; accept (TLS and plaintext are accepted; connections to other"
+                    + " nodes use plaintext); prefer (both are accepted; connections to other nodes use TLS);"
+                    + " require. Change a running cluster one step at a time, node by node."),
     CLIENT_TLS_CERTIFICATE(
             "client.tls.certificate",
             ValueKind.PATH,
             "",
-            "This node's certificate (PEM), for advertised.host and every other name or address that clients call it by."
-                    + " When the file is renewed, new connections get the new one."),
+            "This node's certificate (PEM), valid for advertised.host and every other name or address"
+                    + " that clients use. When the file is renewed, new connections use the new certificate."),
     CLIENT_TLS_KEY(
             "client.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, PKCS #8, not encrypted)."),
     CLIENT_TLS_AUTHORITY(
             "client.tls.authority",
             ValueKind.PATH,
             "",
-            "The certificates (PEM) of who must have signed the other nodes' certificates for this port, and the clients' if"
-                    + " they must show any. Empty: whoever Java trusts."),
+            "The CA certificates (PEM) that verify other nodes' certificates on this port, and client"
+                    + " certificates if they are required. Empty: Java's default trust store."),
     CLIENT_TLS_CLIENT_CERTIFICATES(
             "client.tls.client-certificates",
             ValueKind.TEXT,
             "none",
-            "Whether who connects with TLS must show a certificate of client.tls.authority: none; require."),
-    RAFT_PORT("raft.port", ValueKind.INTEGER, "9712", 1, 65_535, "Port for Raft between the nodes."),
+            "Whether TLS clients must present a certificate signed by a CA in client.tls.authority"
+                    + " (mutual TLS): none; require."),
+    RAFT_PORT("raft.port", ValueKind.INTEGER, "9712", 1, 65_535, "Port for Raft traffic between nodes."),
     RAFT_TLS(
             "raft.tls",
             ValueKind.TEXT,
             "off",
-            "TLS between the nodes: off; accept (taken with and without, made without); prefer (taken with and"
-                    + " without, made with); require. Only with require is a stranger kept from the Raft port. A running"
-                    + " cluster goes from one to the next, node by node."),
+            "TLS between nodes: off; accept (TLS and plaintext are accepted; outgoing connections use"
+                    + " plaintext); prefer (both are accepted; outgoing connections use TLS); require. Only"
+                    + " require keeps unauthenticated peers off the Raft port. Change a running cluster one step"
+                    + " at a time, node by node."),
     RAFT_TLS_CERTIFICATE(
             "raft.tls.certificate",
             ValueKind.PATH,
             "",
-            "This node's certificate (PEM), read at the start. Whoever has one of the authority is taken for a node."),
+            "This node's certificate (PEM), read at startup. Any peer with a certificate signed by the"
+                    + " cluster's CA is trusted as a node."),
     RAFT_TLS_KEY("raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, PKCS #8, not encrypted)."),
     RAFT_TLS_AUTHORITY(
             "raft.tls.authority",
             ValueKind.PATH,
             "",
-            "The certificates of the cluster's own authority (PEM): it must sign nodes and nobody else."),
+            "The certificates (PEM) of the cluster's own certificate authority (CA), which must sign"
+                    + " node certificates only."),
     ACCESS(
             "access",
             ValueKind.TEXT,
             "off",
-            "Whether clients are asked who they are: off; accept (credentials count if they are shown, and nobody needs"
-                    + " them); require. A running cluster goes from one to the next, node by node."),
+            "Client authentication: off; accept (credentials are optional, and enforced if presented);"
+                    + " require. Change a running cluster one step at a time, node by node."),
     ACCESS_KEY_FILE(
             "access.key-file",
             ValueKind.PATH,
             "",
-            "A file with a secret of 32 characters or more, the same on all nodes, which others on the machine may not"
-                    + " read. Nodes know each other by it, and who has it may do everything."),
+            "A file with a secret of at least 32 characters, identical on all nodes and not readable by"
+                    + " other users. Nodes authenticate each other with it, and it grants full access."),
     HTTP_PORT(
             "http.port",
             ValueKind.INTEGER,
             "9713",
             -1,
             65_535,
-            "Port for health, metrics and status over HTTP. -1 turns it off, 0 takes a free one (tests)."),
+            "HTTP port for health, metrics and status. -1 disables it; 0 picks a free port (for tests)."),
     ADVERTISED_HOST(
             "advertised.host",
             ValueKind.HOST,
             "",
-            "The address other nodes and clients reach this node at. Empty: listen.host, which then must be a real"
-                    + " address."),
+            "The address at which other nodes and clients reach this node. Empty: listen.host, which"
+                    + " then must not be a wildcard address."),
     RACK(
             "rack",
             ValueKind.TEXT,
             "",
-            "What fails together with this node (rack, zone); a partition's replicas are spread over racks."),
+            "This node's failure domain (rack, zone); a partition's replicas are spread across racks."),
     CLUSTER_INITIAL(
             "cluster.initial",
             ValueKind.NODES,
             "",
-            "The nodes that form the cluster, the same list on each of them, or, for a node that joins later, any"
-                    + " nodes of the cluster to ask. Empty: a cluster of this node alone."),
+            "The nodes that form the cluster, listed identically on each of them. For a node that joins"
+                    + " later: any existing nodes to contact. Empty: a single-node cluster."),
 
     CLUSTER_JOIN_FROM(
             "cluster.join-from",
             ValueKind.TEXT,
             "",
-            "Addresses, separated by commas, that nodes outside cluster.initial may join from; * is any. Nodes already"
-                    + " in the cluster are always let in."),
+            "Comma-separated addresses from which nodes outside cluster.initial may join; * allows any."
+                    + " Existing members are always allowed."),
 
     LOG_SEGMENT_BYTES(
             "log.segment.bytes",
@@ -146,50 +151,51 @@ public enum Setting {
             "-1",
             -1,
             Long.MAX_VALUE,
-            "The CommitLog's largest size, four segments at least. -1: as much as the disk holds."),
+            "Maximum size of the CommitLog, at least four segments. -1: limited only by the disk."),
     LOG_SPARE_BYTES(
             "log.spare.bytes",
             ValueKind.SIZE,
             "4GiB",
             0,
             Long.MAX_VALUE,
-            "How much of deleted segments stays on the disk to be written again, which spares each sync the file system's"
-                    + " own work. A tenth of the free space at most, and it goes when anybody needs the room. Only with"
+            "Bytes of deleted segments kept for reuse, which saves file system metadata updates on each"
+                    + " fsync. At most a tenth of the free space, and released when space runs low. Only with"
                     + " log.direct, on ext4 and xfs; set it to 0 where ext4 journals data (data=journal)."),
     LOG_DIRECT(
             "log.direct",
             ValueKind.BOOLEAN,
             "true",
-            "Whether the CommitLog is written past the page cache (O_DIRECT), and a backlog read past it"
-                    + " unless many want it, where the file system can."),
+            "Whether to use direct I/O (O_DIRECT), where the file system supports it, for CommitLog"
+                    + " writes and for backlog reads that few consumers share."),
     SCRUB_INTERVAL(
             "scrub.interval",
             ValueKind.DURATION,
             "24h",
             0,
             31_536_000_000L,
-            "How long after a full check of this node's files the next one begins. 0: only on request (node scrub)."),
+            "Time between the end of one scrub (a full integrity check of this node's files) and the"
+                    + " start of the next. 0: only on request (node scrub)."),
     SCRUB_RATE(
             "scrub.rate",
             ValueKind.SIZE,
             "8MiB",
             BrokerConfig.Storage.LEAST_SCRUB_RATE,
             Long.MAX_VALUE,
-            "Bytes a second that a check of this node's files reads at most."),
+            "Maximum read rate of a scrub, in bytes per second."),
     DISK_TRIM_PERCENT(
             "disk.trim.percent",
             ValueKind.INTEGER,
             "85",
             1,
             100,
-            "From this use of the disk on, the oldest messages go before their retention time."),
+            "Disk usage at which the oldest messages are deleted before their retention time ends."),
     DISK_REFUSE_PERCENT(
             "disk.refuse.percent",
             ValueKind.INTEGER,
             "92",
             1,
             100,
-            "From this use of the disk on, sends are refused with DISK_FULL while reads, acks and votes go on."),
+            "Disk usage at which sends are refused with DISK_FULL; reads, acks and votes continue."),
 
     TOPIC_RETENTION_TIME(
             "topic.retention.time",
@@ -197,27 +203,27 @@ public enum Setting {
             "3d",
             -1,
             Long.MAX_VALUE,
-            "How long a message is kept in a topic created without a value of its own. -1: without limit."),
+            "Default retention time for new topics. -1: unlimited."),
     TOPIC_RETENTION_BYTES(
             "topic.retention.bytes",
             ValueKind.SIZE,
             "-1",
             -1,
             Long.MAX_VALUE,
-            "How much a partition keeps in a topic created without a value of its own. -1: without limit."),
+            "Default retention size per partition for new topics. -1: unlimited."),
     TOPIC_AUTO_CREATE(
             "topic.auto-create",
             ValueKind.BOOLEAN,
             "true",
-            "Whether a topic that is asked for is created. The value at the cluster's forming counts; later it is"
-                    + " changed with ALTER_CLUSTER."),
+            "Whether a requested topic that does not exist is created automatically. Read when the"
+                    + " cluster is formed; change it later with ALTER_CLUSTER."),
     TOPIC_PARTITIONS(
             "topic.partitions",
             ValueKind.INTEGER,
             "4",
             1,
             10_000,
-            "Partitions of a topic created automatically. The value at the cluster's forming counts."),
+            "Number of partitions of an automatically created topic. Read when the cluster is formed."),
 
     NET_MAX_FRAME(
             "net.max-frame",
@@ -225,31 +231,37 @@ public enum Setting {
             "8MiB",
             64 << 10,
             64 << 20,
-            "Longest frame accepted; checked before anything is allocated."),
+            "Maximum frame size; checked before any memory is allocated."),
     NET_MAX_CONNECTIONS(
-            "net.max-connections", ValueKind.INTEGER, "4096", 1, 1_000_000, "Client connections open at once."),
+            "net.max-connections",
+            ValueKind.INTEGER,
+            "4096",
+            1,
+            1_000_000,
+            "Maximum number of open client connections."),
     NET_MAX_CONNECTIONS_PER_ADDRESS(
             "net.max-connections-per-address",
             ValueKind.INTEGER,
             "1024",
             1,
             1_000_000,
-            "Client connections open at once from one address."),
+            "Maximum number of open client connections from one address."),
     NET_IDLE_CLOSE(
             "net.idle-close",
             ValueKind.DURATION,
             "2m",
             1_000,
             86_400_000,
-            "A connection is closed on which nothing arrived for so long, unless it waits for an answer; and one whose client"
-                    + " took nothing for so long of the answers that wait for it."),
+            "A connection is closed after it has been idle this long with no request in flight, or after"
+                    + " its client has read none of its pending responses for this long."),
     NET_MAX_IN_FLIGHT(
             "net.max-in-flight",
             ValueKind.INTEGER,
             "4096",
             1,
             65_536,
-            "Requests of one connection that may wait for their answers; beyond it the connection is not read."),
+            "Maximum requests in flight per connection; at the limit the node stops reading from the"
+                    + " connection (backpressure)."),
 
     NET_MAX_IN_FLIGHT_BYTES(
             "net.max-in-flight-bytes",
@@ -257,17 +269,18 @@ public enum Setting {
             "32MiB",
             64 << 10,
             1L << 30,
-            "Bytes of one connection's requests that may wait for their answers; beyond it the connection is not"
-                    + " read."),
+            "Maximum bytes of requests in flight per connection; at the limit the node stops reading"
+                    + " from the connection (backpressure)."),
     NET_MAX_REQUEST_MEMORY(
             "net.max-request-memory",
             ValueKind.SIZE,
             "0",
             0,
             1L << 40,
-            "Bytes of all connections' requests together; beyond it requests are answered BUSY. 0: an eighth of the"
-                    + " heap, since what was taken in is held there until it is replicated; 32 MiB at least. As much again may be"
-                    + " on its way in; larger requests are answered BUSY then, too."),
+            "Maximum bytes of requests in flight on all connections; further requests fail with BUSY. 0:"
+                    + " an eighth of the heap, where requests are held until replicated, and at least 32 MiB."
+                    + " Partly received requests have a separate budget of the same size; when it is used up,"
+                    + " large requests also fail with BUSY."),
 
     REQUEST_TIMEOUT(
             "request.timeout",
@@ -282,79 +295,80 @@ public enum Setting {
             "32MiB",
             1 << 20,
             1L << 30,
-            "Bytes of sends one partition holds that are not committed yet; beyond it they are answered BUSY."),
+            "Maximum bytes of uncommitted sends per partition; further sends fail with BUSY."),
     PARTITION_BACKLOG_REQUESTS(
             "partition.backlog.requests",
             ValueKind.INTEGER,
             "20000",
             1,
             1_000_000,
-            "Requests one partition holds that are not answered yet, long polls aside; beyond it they are answered"
-                    + " BUSY."),
+            "Maximum requests in flight per partition, excluding long polls; further requests fail with BUSY."),
     CATCH_UP_CPU_PERCENT(
             "catch-up.cpu.percent",
             ValueKind.INTEGER,
             "70",
             1,
             100,
-            "While producers send, who reads old messages by offset (any consumer but those of shared groups, without a"
-                    + " filter) is held back as long as the machine's processors are busier than this, at work or"
-                    + " waiting for a disk; never for longer than a quarter of the time in which as many messages come."
-                    + " 100: nobody is held back."),
+            "While producers are sending, catch-up reads (unfiltered reads of old messages by offset;"
+                    + " not shared groups) are throttled when CPU usage, including I/O wait, exceeds this"
+                    + " percentage. The delay is at most a quarter of the time in which the same number of"
+                    + " messages is produced. 100: no throttling."),
     PARTITION_PARKED_POLLS(
             "partition.parked-polls",
             ValueKind.INTEGER,
             "4096",
             1,
             1_000_000,
-            "Long polls that may wait at one partition; beyond it they are answered at once."),
+            "Maximum waiting long polls per partition; further polls return immediately."),
     RETENTION_CHECK(
             "retention.check",
             ValueKind.DURATION,
             "30s",
             100,
             3_600_000,
-            "How often a leader looks for messages whose retention has passed."),
+            "How often a leader checks for messages whose retention has expired."),
     RETENTION_CARRY_FROM(
             "retention.carry-from",
             ValueKind.SIZE,
             "64MiB",
             0,
             1L << 40,
-            "Bytes of a partition's log that must be of no use before messages that outlive their retention (timed"
-                    + " ones, for example) are written again at its end, so that the rest can go."),
+            "Bytes of a partition's log that must be reclaimable before messages that outlive their"
+                    + " retention (such as delayed messages) are rewritten at the log's end so that the rest can"
+                    + " be deleted."),
     PARTITION_KEEP_DEPARTED(
             "partition.keep-departed",
             ValueKind.DURATION,
             "30s",
             0,
             86_400_000,
-            "How long a node keeps its copy of a partition that has moved away. A deleted topic's goes at once, a damaged"
-                    + " one too."),
+            "How long a node keeps its replica of a partition that has moved away. Replicas of deleted"
+                    + " topics and corrupt replicas are deleted immediately."),
     PARTITION_COPY_RATE(
             "partition.copy.bytes-per-second",
             ValueKind.SIZE,
             "100MiB",
             0,
             1L << 40,
-            "The rate at which a node copies existing data for new replicas (moves, drains, rebuilds), all partitions"
-                    + " together. New messages and voters that catch up are not limited. 0: no limit."),
+            "Maximum rate at which a node copies existing data to new replicas (moves, drains,"
+                    + " rebuilds), across all partitions. New messages and voters that are catching up are not"
+                    + " throttled. 0: unlimited."),
     PARTITION_REBUILD_AFTER(
             "partition.rebuild-after",
             ValueKind.DURATION,
             "30s",
             0,
             604_800_000,
-            "How long a replica must have been damaged before it is left out, erased and made anew from the others."
-                    + " The metadata leader's value counts."),
+            "How long a replica must have been corrupt before it is removed, erased and rebuilt from the"
+                    + " other replicas. The metadata leader's value applies."),
     STATE_CHECK_INTERVAL(
             "state.check.interval",
             ValueKind.DURATION,
             "6h",
             0,
             31_536_000_000L,
-            "How often this node compares the state of the replicas of each group that it leads. 0: never; it still takes"
-                    + " part in the checks of other leaders."),
+            "How often this node compares the replicas' state in each Raft group that it leads. 0:"
+                    + " never; it still takes part in other leaders' checks."),
 
     FEATURE_LEVEL(
             "feature.level",
@@ -362,15 +376,16 @@ public enum Setting {
             "0",
             0,
             1_000,
-            "Pretend to know no feature level above this one (tests of rolling upgrades). 0: what this build knows."),
+            "The highest feature level this node advertises (for tests of rolling upgrades). 0: the"
+                    + " highest this build supports."),
     SHUTDOWN_TRANSFER(
             "shutdown.transfer",
             ValueKind.DURATION,
             "5s",
             0,
             600_000,
-            "How long a stopping node waits for others to take over the partitions it leads."),
-    LOG_FILE("log.file", ValueKind.PATH, "", "Where the node writes its own log lines. Empty: standard output.");
+            "How long a stopping node waits for leadership of its partitions to be transferred."),
+    LOG_FILE("log.file", ValueKind.PATH, "", "The node's log file. Empty: standard output.");
 
     private final String key;
     private final ValueKind kind;

@@ -21,7 +21,7 @@ public final class SettingTable {
         for (Setting setting : Setting.values()) {
             String fallback = setting.defaultText()
                     .map(text -> text.isEmpty() ? "empty" : "`" + text + "`")
-                    .orElse("must be given");
+                    .orElse("required");
             page.append("| `")
                     .append(setting.key())
                     .append("` | ")

@@ -21,7 +21,7 @@ final class SettingValues {
                 .sorted()
                 .filter(key -> !known.contains(key))
                 .forEach(key -> problems.add(key
-                        + ": no such setting"
+                        + ": unknown setting"
                         + NearestName.of(key, known)
                                 .map(name -> "; did you mean " + name + "?")
                                 .orElse("")));
@@ -30,7 +30,7 @@ final class SettingValues {
             String text =
                     environment.getOrDefault(setting.environmentName(), file.getOrDefault(setting.key(), fallback));
             if (text == null || (text.isBlank() && setting.defaultText().isEmpty())) {
-                problem(setting, "must be given (" + setting.kind().description() + ")");
+                problem(setting, "is required (" + setting.kind().description() + ")");
             } else {
                 texts.put(setting, text.strip());
             }
@@ -74,7 +74,7 @@ final class SettingValues {
         if (choices.contains(text)) {
             return text;
         }
-        problem(setting, "'" + text + "' is none of " + String.join(", ", choices));
+        problem(setting, "'" + text + "' is not one of " + String.join(", ", choices));
         return choices.get(0);
     }
 

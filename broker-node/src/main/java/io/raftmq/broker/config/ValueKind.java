@@ -61,7 +61,7 @@ enum ValueKind {
             case INTEGER -> unit.isEmpty() ? Long.valueOf(1) : null;
             case SIZE -> SIZE_UNITS.get(unit);
             case DURATION -> number == 0 && unit.isEmpty() ? Long.valueOf(1) : DURATION_UNITS.get(unit);
-            default -> throw new IllegalStateException(this + " is no number");
+            default -> throw new IllegalStateException(this + " is not a number");
         };
         if (factor == null) {
             throw new IllegalArgumentException("is not a " + description);

@@ -76,7 +76,7 @@ public final class Screen {
 
     private long checked(long offset) {
         if (offset < first || offset > end) {
-            throw new IllegalArgumentException("offset " + offset + " is not within " + first + " and " + end);
+            throw new IllegalArgumentException("offset " + offset + " is not between " + first + " and " + end);
         }
         return offset;
     }

@@ -93,8 +93,8 @@ final class SqlLexer {
         }
         throw new BadFilterException(
                 text.startsWith("!=", at)
-                        ? "'!=' is written '<>'"
-                        : "a condition has no '" + printable(text.charAt(at)) + "'",
+                        ? "use '<>' instead of '!='"
+                        : "unexpected character '" + printable(text.charAt(at)) + "'",
                 at);
     }
 

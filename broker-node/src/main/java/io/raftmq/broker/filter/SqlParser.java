@@ -158,7 +158,7 @@ final class SqlParser {
     private static Operand.Number number(String sign, SqlToken token) {
         Numeric value = Numeric.parse(sign + token.text());
         if (value == null || Double.isInfinite(value.decimal())) {
-            throw new BadFilterException(token.shown() + " is too large a number", token.position());
+            throw new BadFilterException(token.shown() + " is too large for a number", token.position());
         }
         return new Operand.Number(value);
     }
@@ -166,12 +166,14 @@ final class SqlParser {
     private static Condition compare(Operand left, Comparison comparison, Operand right, SqlToken sign) {
         boolean property = left instanceof Operand.Property || right instanceof Operand.Property;
         if (!property && left.getClass() != right.getClass()) {
-            throw new BadFilterException("the two sides of '" + sign.text() + "' are never alike", sign.position());
+            throw new BadFilterException(
+                    "the operands of '" + sign.text() + "' have incompatible types", sign.position());
         }
         boolean ordered = isOrdered(left) && isOrdered(right);
         if (!comparison.isOfEquality() && !ordered) {
             throw new BadFilterException(
-                    "'" + sign.text() + "' compares numbers; strings and booleans know = and <> only", sign.position());
+                    "'" + sign.text() + "' compares numbers; strings and booleans support only = and <>",
+                    sign.position());
         }
         return left instanceof Operand.Property
                 ? new Predicate.Compare(left, comparison, right)
@@ -189,12 +191,12 @@ final class SqlParser {
         SqlToken highAt = token;
         Operand high = value(operand(), highAt);
         if (!isOrdered(value) || !isOrdered(low) || !isOrdered(high)) {
-            throw new BadFilterException("BETWEEN compares numbers", at.position());
+            throw new BadFilterException("BETWEEN requires numbers", at.position());
         }
         if (low instanceof Operand.Number from
                 && high instanceof Operand.Number to
                 && from.value().compare(to.value()) > 0) {
-            throw new BadFilterException("BETWEEN has its lower bound first", lowAt.position());
+            throw new BadFilterException("BETWEEN requires the lower bound first", lowAt.position());
         }
         return new Predicate.Between(value, low, high, negated);
     }
@@ -211,7 +213,7 @@ final class SqlParser {
             } else if (constant instanceof Operand.Number number && texts.isEmpty()) {
                 numbers.add(number.value());
             } else {
-                throw new BadFilterException("IN has strings, or numbers, and nothing else", at.position());
+                throw new BadFilterException("IN requires a list of only strings or only numbers", at.position());
             }
         } while (acceptSign(","));
         expectSign(")");
@@ -229,7 +231,8 @@ final class SqlParser {
         if (node instanceof Operand.Bool constant) {
             return new Condition.Constant(Truth.of(constant.value()));
         }
-        throw new BadFilterException("a condition is expected; " + at.shown() + " alone is none", at.position());
+        throw new BadFilterException(
+                "a condition is expected; " + at.shown() + " alone is not a condition", at.position());
     }
 
     private static Operand value(SqlNode node, SqlToken at) {
@@ -297,7 +300,7 @@ final class SqlParser {
 
     private void enter(SqlToken at) {
         if (++depth > MAX_DEPTH) {
-            throw new BadFilterException("more than " + MAX_DEPTH + " levels", at.position());
+            throw new BadFilterException("more than " + MAX_DEPTH + " levels of nesting", at.position());
         }
     }
 

@@ -32,7 +32,7 @@ final class TagFilter implements Filter {
                 throw new BadFilterException("a tag is missing", at);
             }
             if (tag.equals("*")) {
-                throw new BadFilterException("* stands alone or not at all", at);
+                throw new BadFilterException("* cannot be combined with other tags", at);
             }
             tags.add(tag);
             at = stop + SEPARATOR.length();

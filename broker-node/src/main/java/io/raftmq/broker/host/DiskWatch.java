@@ -74,10 +74,10 @@ public final class DiskWatch {
             room.set((stats.logBytesLeft() - inFlightBytes.getAsLong()) / LEADERS);
             outOfRoom = room.get() <= OVERHEAD;
             if (refused != refusesSends()) {
-                LOG.warn("disk: {} % in use; sends are {}", usedPercent, refused ? "taken again" : "refused");
+                LOG.warn("disk: {} % in use; sends are {}", usedPercent, refused ? "accepted again" : "refused");
             }
         } catch (IOException e) {
-            LOG.error("disk: the file system cannot be asked for its free space", e);
+            LOG.error("disk: cannot read the file system's free space", e);
         }
     }
 
@@ -85,11 +85,13 @@ public final class DiskWatch {
     private void tellOfRelief() {
         if (bytesToFree > 0) {
             if (looksUntilRelieved == 0) {
-                LOG.warn("disk: {} % in use; the oldest messages go before their retention time is over", usedPercent);
+                LOG.warn(
+                        "disk: {} % in use; deleting the oldest messages before their retention time ends",
+                        usedPercent);
             }
             looksUntilRelieved = LOOKS_UNTIL_RELIEVED;
         } else if (looksUntilRelieved > 0 && --looksUntilRelieved == 0) {
-            LOG.warn("disk: {} % in use; messages are kept for their retention time again", usedPercent);
+            LOG.warn("disk: {} % in use; normal retention applies again", usedPercent);
         }
     }
 

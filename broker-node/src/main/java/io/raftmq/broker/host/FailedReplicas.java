@@ -33,7 +33,7 @@ final class FailedReplicas {
         long delay = last == null ? FIRST_DELAY.toNanos() : Math.min(2 * last.delayNanos(), MAX_DELAY.toNanos());
         waiting.put(id, new Failure(why, delay, nowNanos + delay));
         LOG.error(
-                "group {}: this replica failed: {}. Its data is kept, and it is started again in {} s",
+                "group {}: this replica failed: {}. Its data is kept, and it restarts in {} s",
                 id,
                 why,
                 Duration.ofNanos(delay).toSeconds());

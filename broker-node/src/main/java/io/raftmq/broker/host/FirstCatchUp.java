@@ -61,7 +61,7 @@ final class FirstCatchUp {
         behind.values().removeIf(group -> group.isLeader() || !running.contains(group));
         if (!behind.isEmpty() && monotonicNanos.getAsLong() - startNanos > PATIENCE.toNanos()) {
             LOG.warn(
-                    "{} replicas have not caught up with their leaders in {} min; the node counts as ready all the same",
+                    "{} replicas have not caught up with their leaders in {} min; reporting the node as ready anyway",
                     behind.size(),
                     PATIENCE.toMinutes());
             behind.clear();

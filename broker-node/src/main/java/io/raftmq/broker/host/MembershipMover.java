@@ -95,7 +95,7 @@ final class MembershipMover {
             underWay.remove(group.id());
             if (failure != null) {
                 LOG.warn(
-                        "node {}: group {}: membership step {} failed, tried again later: {}",
+                        "node {}: group {}: membership step {} failed and will be retried: {}",
                         nodeId,
                         group.id(),
                         step,

@@ -221,7 +221,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(30, TimeUnit.SECONDS)) {
-                LOG.error("node {}: a partition does not start or stop; its thread is left behind", nodeId);
+                LOG.error("node {}: a partition is stuck starting or stopping; abandoning its thread", nodeId);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -349,7 +349,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             partitions.put(
                     runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found
         } catch (RuntimeException e) {
-            LOG.error("group {}: cannot be started here", id, e);
+            LOG.error("group {}: cannot be started on this node", id, e);
             if (Corruption.caused(e)) {
                 quarantine.add(id, "cannot be started: " + e.getMessage());
             } else {
@@ -390,7 +390,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
         for (GroupId id : leaving) {
             if (hasNoPlace(id) && (quarantine.isWorthless(id) || erasures.mayErase(image.get(), id))) {
-                LOG.info("group {}: its replica here is gone from the metadata, and is erased", id);
+                LOG.info("group {}: the replica on this node is no longer in the metadata and is erased", id);
                 store.erase(id);
                 notStarted.remove(id);
                 quarantine.end(id);
@@ -465,7 +465,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.error("node {}: unexpected fault while hosting partitions", nodeId, e);
+            LOG.error("node {}: unexpected error while hosting partitions", nodeId, e);
         }
     }
 }

@@ -60,7 +60,7 @@ public final class ReplicaLimit {
         int free = Math.max(0, limit - running);
         if (fresh.size() <= free) {
             if (problem.isPresent()) {
-                LOG.info("node {}: is within its limit of {} replicas again", nodeId, limit);
+                LOG.info("node {}: back within its limit of {} replicas", nodeId, limit);
             }
             waiting = Set.of();
             problem = Optional.empty();
@@ -70,10 +70,11 @@ public final class ReplicaLimit {
                         (Partition partition) -> topic(image, partition).partitions())
                 .thenComparing(Partition::id));
         Set<GroupId> refused = fresh.stream().skip(free).map(Partition::id).collect(Collectors.toUnmodifiableSet());
-        String why = refused.size() + " replicas placed here are not started, since this node's limit is " + limit
+        String why = refused.size() + " replicas assigned to this node are not started because its limit is " + limit
                 + " replicas; the largest topic among them is "
                 + topic(image, fresh.get(fresh.size() - 1)).name()
-                + ". Delete a topic, move partitions away, or restart the node with a larger heap or a higher node.max-replicas";
+                + ". Delete a topic, move partitions away, or restart the node with a larger heap or a higher"
+                + " node.max-replicas";
         if (problem.isEmpty()) {
             LOG.warn("node {}: {}", nodeId, why);
         }

@@ -31,8 +31,8 @@ public final class Bootstrap {
         for (Map.Entry<Integer, PeerIdentity> answer : answers.entrySet()) {
             int said = answer.getValue().nodeId();
             if (said != answer.getKey()) {
-                return new BootstrapStep.Refuse("the node listed as " + answer.getKey() + " says it is node " + said
-                        + ": cluster.initial or a node.id is wrong");
+                return new BootstrapStep.Refuse("the node listed as " + answer.getKey() + " identifies itself as node "
+                        + said + ": check cluster.initial and node.id");
             }
         }
         List<PeerIdentity> formed =
@@ -66,12 +66,13 @@ public final class Bootstrap {
         List<Integer> silent =
                 expected.stream().filter(id -> !directories.containsKey(id)).toList();
         if (!silent.isEmpty()) {
-            return new BootstrapStep.Wait(
-                    "the nodes " + silent + " do not answer yet. This node's data directory is empty: it"
-                            + " joins their cluster if they have one, and forms one only if all of them are empty too");
+            return new BootstrapStep.Wait("the nodes " + silent
+                    + " have not responded yet. This node's data directory is empty: it joins their cluster if"
+                    + " they have one, and forms one only if all of them are empty too");
         }
         if (directories.values().stream().distinct().count() != directories.size()) {
-            return new BootstrapStep.Refuse("two nodes have the same data directory, copied perhaps: " + directories);
+            return new BootstrapStep.Refuse(
+                    "two nodes have the same data directory id; one directory may be a copy: " + directories);
         }
         if (expected.first() != own.nodeId()) {
             return new BootstrapStep.Wait("node " + expected.first() + " is about to form the cluster");

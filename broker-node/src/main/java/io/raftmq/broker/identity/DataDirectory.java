@@ -88,12 +88,12 @@ public final class DataDirectory implements AutoCloseable {
                 identity = identity.withStoreMade();
                 write();
             } else if (!Files.exists(owner)) {
-                throw new IdentityException("the store in " + store + " is gone: it has no file " + OWNER
-                        + ". If it is on a volume of its own, mount that. " + Corruption.ADVICE);
+                throw new IdentityException("the store in " + store + " is missing: it has no file " + OWNER
+                        + ". If it is on a separate volume, mount that volume. " + Corruption.ADVICE);
             } else if (!Files.readString(owner, StandardCharsets.ISO_8859_1)
                     .equals(identity.directory().toString())) {
                 throw new IdentityException(
-                        owner + " is corrupt, or the store is another directory's: it does not name "
+                        owner + " is corrupt, or the store belongs to another data directory: it does not name "
                                 + identity.directory() + ". " + Corruption.ADVICE);
             }
         } catch (IOException e) {
@@ -105,7 +105,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Makes {@code member} what the directory is; synced to the disk when this returns. */
     public void become(Identity member) throws IdentityException {
         if (identity.isMember() || !member.isMember() || !member.directory().equals(identity.directory())) {
-            throw new IllegalStateException("not a step from " + identity + " to " + member);
+            throw new IllegalStateException("invalid identity change from " + identity + " to " + member);
         }
         identity = member;
         try {
@@ -123,7 +123,7 @@ public final class DataDirectory implements AutoCloseable {
     private static Identity read(Path file, int nodeId) throws IOException, IdentityException {
         if (Files.size(file) > MAX_BYTES) {
             throw new IdentityException(
-                    file + " is no identity file: it is larger than " + MAX_BYTES + " bytes. " + Corruption.ADVICE);
+                    file + " is not an identity file: it is larger than " + MAX_BYTES + " bytes. " + Corruption.ADVICE);
         }
         Identity identity;
         try {
@@ -150,8 +150,8 @@ public final class DataDirectory implements AutoCloseable {
                     .findFirst()
                     .orElse(null);
             if (other != null) {
-                throw new IdentityException("the data directory " + path + " holds " + other.getFileName()
-                        + " and no identity file: check data.dir. If this was a node's directory, it is damaged. "
+                throw new IdentityException("the data directory " + path + " contains " + other.getFileName()
+                        + " but no identity file: check data.dir. If this was a node's directory, it is corrupt. "
                         + Corruption.ADVICE);
             }
         }

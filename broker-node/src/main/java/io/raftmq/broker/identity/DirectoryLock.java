@@ -34,7 +34,7 @@ final class DirectoryLock implements AutoCloseable {
         try {
             if (tryLock(channel) == null) {
                 throw new IdentityException("the data directory " + directory + " is in use by " + owner(channel)
-                        + ": stop it, or name another directory");
+                        + ": stop that process, or use another directory");
             }
             channel.truncate(0);
             channel.write(

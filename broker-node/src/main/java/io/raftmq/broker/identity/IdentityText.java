@@ -53,17 +53,17 @@ final class IdentityText {
         List<String> lines = text.lines().toList();
         if (lines.isEmpty() || !lines.get(0).startsWith(MAGIC + " ")) {
             throw new IdentityException(
-                    "is not an identity file: it is damaged, or data.dir is wrong. " + Corruption.ADVICE);
+                    "is not an identity file: it is corrupt, or data.dir is wrong. " + Corruption.ADVICE);
         }
         try {
             int version = Integer.parseInt(lines.get(0).substring(MAGIC.length() + 1));
             if (version > VERSION) {
                 throw new IdentityException("has format version " + version
-                        + ", written by a newer RaftMQ; this build reads " + VERSION + ": start the newer one");
+                        + ", written by a newer RaftMQ; this build reads " + VERSION + ": run the newer version");
             }
             int crcLine = text.lastIndexOf("crc32c ");
             if (crcLine < 0 || !text.substring(crcLine).equals("crc32c " + crc(text.substring(0, crcLine)) + '\n')) {
-                throw new IdentityException("is damaged: its CRC32C does not match. " + Corruption.ADVICE);
+                throw new IdentityException("is corrupt: its CRC32C does not match. " + Corruption.ADVICE);
             }
             List<Founder> founders = new ArrayList<>();
             for (String line : lines.subList(7, lines.size() - 1)) {

@@ -39,7 +39,7 @@ final class Arrival implements FrameDecoder.Arrivals {
                     ErrorCode.UNAUTHENTICATED,
                     apiId,
                     correlationId,
-                    "a request of " + bytes + " bytes before the login; until then the limit is " + SMALL);
+                    "a request of " + bytes + " bytes was sent before login; the limit before login is " + SMALL);
         }
         if (room.enter(this, bytes)) {
             return true;

@@ -69,7 +69,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
                             ErrorCode.MALFORMED,
                             frame.apiId(),
                             frame.correlationId(),
-                            "a client sends requests, not answers"));
+                            "expected a request frame, but received a response"));
             return;
         }
         if (frame.headerBytes() > MOST_HEADER_BYTES) {
@@ -80,7 +80,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
                             ErrorCode.FRAME_TOO_LARGE,
                             frame.apiId(),
                             frame.correlationId(),
-                            "a header of " + frame.headerBytes() + " bytes; the limit is " + MOST_HEADER_BYTES));
+                            "the header has " + frame.headerBytes() + " bytes; the limit is " + MOST_HEADER_BYTES));
             return;
         }
         counters.requests.increment();
@@ -93,7 +93,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
             counters.refused.increment();
             // What was thrown away on its way costs the network again: then the client waits longer each time.
             int retryMs = frame.isSkipped() ? 0 : RETRY_WHEN_FULL_MS;
-            call.fail(Failures.of(ErrorCode.BUSY, "the node holds as many requests as it has memory for", retryMs));
+            call.fail(Failures.of(ErrorCode.BUSY, "the node's request memory is full; retry later", retryMs));
         }
     }
 
@@ -128,11 +128,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
         } else if (cause.getCause() instanceof SSLException) {
             // The client is told by TLS itself; a log would be any stranger's to fill.
             counters.malformed.increment();
-            LOG.debug("connection {}: no TLS with it: {}", connection, cause.getMessage());
+            LOG.debug("connection {}: TLS handshake failed: {}", connection, cause.getMessage());
             ctx.close();
         } else {
             if (!(cause instanceof IOException)) {
-                LOG.warn("connection {}: closed after an unexpected fault", connection, cause);
+                LOG.warn("connection {}: closed after an unexpected error", connection, cause);
             }
             ctx.close();
         }

@@ -23,11 +23,15 @@ final class ConnectionLimits {
     /** Counts a connection in, if there is room for it; else says which bound is reached. */
     synchronized Admission admit(InetAddress address, Predicate<InetAddress> isNode) {
         if (open >= most || (open >= most - most / PART_FOR_NODES && !isNode.test(address))) {
-            return new Admission(false, "the node has " + most + " connections open, its bound");
+            return new Admission(
+                    false, "the node has reached its limit of " + most + " open connections; close unused clients");
         }
         int fromThere = byAddress.getOrDefault(address, 0);
         if (fromThere >= mostPerAddress) {
-            return new Admission(false, mostPerAddress + " connections are open from this address, the bound");
+            return new Admission(
+                    false,
+                    mostPerAddress
+                            + " connections are open from this address, which is the limit; close unused clients");
         }
         open++;
         byAddress.put(address, fromThere + 1);

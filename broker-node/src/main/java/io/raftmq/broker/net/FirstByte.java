@@ -47,6 +47,9 @@ final class FirstByte extends ByteToMessageDecoder {
         int correlationId = in.getInt(in.readerIndex() + 8);
         in.skipBytes(in.readableBytes());
         throw new BadFrameException(
-                ErrorCode.TLS_REQUIRED, apiId, correlationId, "this node takes only connections with TLS");
+                ErrorCode.TLS_REQUIRED,
+                apiId,
+                correlationId,
+                "this node accepts only TLS connections; enable TLS in the client");
     }
 }

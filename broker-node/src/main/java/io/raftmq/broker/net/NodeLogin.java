@@ -49,8 +49,9 @@ public record NodeLogin(@Nullable ClusterKey key, boolean required) {
                         throw failure;
                     }
                     if (required) {
-                        throw PeerFailureException.stranger("the node at " + peer
-                                + " cannot show the cluster's key: set access=accept there before it is required here");
+                        throw PeerFailureException.stranger(
+                                "the node at " + peer
+                                        + " cannot authenticate with the cluster key: set access=accept there before requiring it here");
                     }
                     return null; // it is older, or asks nobody yet
                 });

@@ -117,7 +117,7 @@ final class PeerLink {
     private <T> CompletableFuture<T> submit(Pending<T> asked, Duration timeout) {
         loop.execute(() -> {
             if (pending.size() + whenConnected.size() >= MAX_PENDING) {
-                asked.fail(PeerFailureException.busy("too many requests wait for " + target));
+                asked.fail(PeerFailureException.busy("too many requests are in flight to " + target));
                 return;
             }
             expire(asked, timeout);
@@ -161,7 +161,7 @@ final class PeerLink {
             return;
         }
         asked.fail(PeerFailureException.unanswered(
-                ErrorCode.TIMED_OUT, target + " did not answer " + asked.api + " within " + timeout));
+                ErrorCode.TIMED_OUT, target + " did not respond to " + asked.api + " within " + timeout));
         if (over == channel && unheard && System.nanoTime() - askedAt >= SILENCE_NANOS) {
             // Its packets may be lost ever since a network was cut, which the system notices after minutes.
             over.close();
@@ -297,7 +297,7 @@ final class PeerLink {
                     result.complete(parser.apply(frame));
                 }
             } catch (MalformedException e) {
-                fail(PeerFailureException.unanswered(ErrorCode.MALFORMED, "the node's answer: " + e.getMessage()));
+                fail(PeerFailureException.unanswered(ErrorCode.MALFORMED, "the node's response: " + e.getMessage()));
             }
         }
     }
@@ -314,7 +314,7 @@ final class PeerLink {
                 trouble = null;
                 waiting.complete(frame);
             } else if (frame.isError() && frame.correlationId() == 0) { // of the introduction, which awaits no answer
-                refused("says: " + frame.header(Failure.parser()).getMessage());
+                refused("reported: " + frame.header(Failure.parser()).getMessage());
             }
         }
 
@@ -324,12 +324,13 @@ final class PeerLink {
             PeerFailureException lost = refusal != null
                     ? PeerFailureException.stranger(node + refusal)
                     : PeerFailureException.unanswered(
-                            ErrorCode.TIMED_OUT, "the connection to " + target + " broke before the answer came");
+                            ErrorCode.TIMED_OUT,
+                            "the connection to " + target + " was lost before the response arrived");
             if (dialled == ctx.channel()) {
                 PeerLink.this.refused(
                         refusal != null
                                 ? lost
-                                : PeerFailureException.unreachable(node + "does not take this node's connection"));
+                                : PeerFailureException.unreachable(node + "refused this node's connection"));
             } else if (channel == ctx.channel()) {
                 channel = null;
                 PeerLink.this.refusal = lost;

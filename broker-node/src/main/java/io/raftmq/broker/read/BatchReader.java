@@ -40,7 +40,7 @@ public final class BatchReader implements AutoCloseable {
     private static final int RETRY_MS = 20;
     private static final int RETRY_DAMAGED_MS = 1_000;
     private static final String MOVED = "a batch was moved while it was being read";
-    private static final String TOO_MANY_READS = "too many reads wait for the disk";
+    private static final String TOO_MANY_READS = "too many reads are waiting for the disk; retry later";
 
     private final ThreadPoolExecutor threads;
     private final BrokerCounters counters;
@@ -151,7 +151,7 @@ public final class BatchReader implements AutoCloseable {
             LOG.error("group {}: {}", group.id(), why.getMessage());
             return Failures.of(
                     ErrorCode.DAMAGED_DATA,
-                    "the stored bytes are damaged on this replica; they are not served",
+                    "the stored data is corrupt on this replica and is not served",
                     RETRY_DAMAGED_MS);
         }
         LOG.error("group {}: the log cannot be read", group.id(), why);
@@ -187,7 +187,7 @@ public final class BatchReader implements AutoCloseable {
         threads.shutdownNow();
         try {
             if (!threads.awaitTermination(5, TimeUnit.SECONDS)) {
-                LOG.warn("entry readers did not end in time");
+                LOG.warn("batch readers did not stop in time");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -178,7 +178,7 @@ final class EntryParts {
         }
         batch.flip();
         if (!isIntact(batch)) {
-            throw new MalformedException("entry " + body.raftIndex() + " does not hold the batch it should");
+            throw new MalformedException("entry " + body.raftIndex() + " does not contain the expected batch");
         }
         return batch;
     }
@@ -209,7 +209,7 @@ final class EntryParts {
             return new SliceRegion(slice, batch.position(), batch.length());
         } catch (IllegalArgumentException e) {
             slice.close();
-            throw new IllegalStateException("the queue names bytes beyond entry " + batch.raftIndex(), e);
+            throw new IllegalStateException("the queue refers to bytes beyond entry " + batch.raftIndex(), e);
         }
     }
 

@@ -26,7 +26,7 @@ record Authorizer(
         if (!rights.maySendTo(topic)) {
             throw rights.maySee(topic)
                     ? refusal("send to topic " + topic, "--send " + topic)
-                    : refusal("send to the topic of uid " + topicUid, "--send TOPIC");
+                    : refusal("send to the topic with uid " + topicUid, "--send TOPIC");
         }
         if (session != null) {
             session.sendsTo(topicUid);
@@ -39,7 +39,7 @@ record Authorizer(
         }
         String topic = name(topicUid);
         if (!rights.maySee(topic)) {
-            throw refusal("receive from the topic of uid " + topicUid, "--receive TOPIC");
+            throw refusal("receive from the topic with uid " + topicUid, "--receive TOPIC");
         }
         toReceiveFrom(topic);
         if (session != null) {
@@ -79,7 +79,7 @@ record Authorizer(
     }
 
     void toAdminister(Object what) {
-        throw refusal("do " + what, "--administrator");
+        throw refusal("call " + what, "--administrator");
     }
 
     private String name(long topicUid) {
@@ -94,7 +94,7 @@ record Authorizer(
     private InvalidRequestException refusal(String what, String grant) {
         return new InvalidRequestException(
                 ErrorCode.FORBIDDEN,
-                "user " + rights.user() + " may not " + what + "; an administrator allows it with: raftmq user alter "
-                        + rights.user() + " " + grant);
+                "user " + rights.user() + " may not " + what
+                        + "; an administrator can allow it with: raftmq user alter " + rights.user() + " " + grant);
     }
 }

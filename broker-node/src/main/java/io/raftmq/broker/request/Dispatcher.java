@@ -59,15 +59,16 @@ public final class Dispatcher implements RequestHandler {
     public void handle(Call call) {
         ApiKey api = call.api();
         if (api == null) {
-            call.fail(ErrorCode.UNKNOWN_API, "api " + call.apiId() + " is not known here; this broker may be older");
+            call.fail(
+                    ErrorCode.UNKNOWN_API,
+                    "unknown API " + call.apiId() + "; this broker may be older than the client");
             return;
         }
         if (api.isBetweenNodes() && !isNode.test(call.caller().address())) {
             call.fail(Failures.of(
                     ErrorCode.NOT_READY,
-                    api + " is between nodes, and "
-                            + call.caller().address().getHostAddress()
-                            + " is not known as an address of one: see cluster.join-from",
+                    api + " is only for nodes, and " + call.caller().address().getHostAddress()
+                            + " is not a known node address: see cluster.join-from",
                     RETRY_UNKNOWN_ADDRESS_MS));
             return;
         }
@@ -104,7 +105,7 @@ public final class Dispatcher implements RequestHandler {
                 call.fail(e.code(), String.valueOf(e.getMessage()));
             }
         } catch (RuntimeException e) {
-            LOG.error("{}: unexpected fault", call, e);
+            LOG.error("{}: unexpected error", call, e);
             call.failForFault();
         }
     }

@@ -87,7 +87,7 @@ final class Guard {
             } else {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY,
-                        "while nobody leads the metadata group, this node cannot tell who may do " + api,
+                        "the metadata group has no leader, so this node cannot authorize " + api,
                         RETRY_NO_LEADER_MS));
             }
         });
@@ -109,7 +109,7 @@ final class Guard {
             }
             case NODE -> {
                 if (!rights.isNode()) {
-                    throw new InvalidRequestException(ErrorCode.FORBIDDEN, api + " is between nodes");
+                    throw new InvalidRequestException(ErrorCode.FORBIDDEN, api + " is only for nodes");
                 }
             }
         }
@@ -125,12 +125,14 @@ final class Guard {
             if (thrown != null) {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY,
-                        "while nobody leads the metadata group, this node cannot tell whether this holds: "
+                        "the metadata group has no leader, so this node cannot confirm this denial: "
                                 + refusal.getMessage(),
                         RETRY_NO_LEADER_MS));
             } else if (isAllowed(api, call, who, image)) {
                 call.fail(Failures.of(
-                        ErrorCode.NOT_READY, "this node has just heard that it is allowed", RETRY_OLD_IMAGE_MS));
+                        ErrorCode.NOT_READY,
+                        "permissions have just changed on this node; retry the request",
+                        RETRY_OLD_IMAGE_MS));
             } else {
                 access.counters().forbidden();
                 call.fail(refusal.code(), String.valueOf(refusal.getMessage()));
@@ -156,18 +158,19 @@ final class Guard {
         if (rule.who() == Who.KNOWN_ADMINISTRATOR) {
             throw new InvalidRequestException(
                     ErrorCode.FORBIDDEN,
-                    api
-                            + " needs an administrator, and a node that it came to asks nobody who he is: set access=accept on"
-                            + " all nodes first");
+                    api + " requires an administrator, but authentication is off on a node that handled it: set"
+                            + " access=accept on all nodes first");
         }
     }
 
     private static String whoAreYou(Session session, Rule<?> rule) {
         if (rule.who() == Who.NODE) {
-            return "this cluster's nodes show each other a key: set access and access.key-file as on the others";
+            return "this cluster's nodes authenticate with a shared key: set access and access.key-file as on"
+                    + " the other nodes";
         }
         return session.isFresh()
-                ? "this cluster asks who you are: give the client credentials, or the command line --user"
-                : "this connection's user is not known, was deleted, or has another password now";
+                ? "this cluster requires authentication: set credentials in the client, or use --user on the"
+                        + " command line"
+                : "this connection's user is unknown, was deleted, or has a new password: log in again";
     }
 }

@@ -183,7 +183,9 @@ public final class LeaderContext {
         boolean rid = isRidOfDeleted(name, image);
         if (!rid) {
             call.fail(Failures.of(
-                    ErrorCode.BUSY, "a deleted group " + name + " is being forgotten here", RETRY_DELETED_MS));
+                    ErrorCode.BUSY,
+                    "deleted group " + name + " is still being removed from this partition; retry later",
+                    RETRY_DELETED_MS));
         }
         return rid;
     }
@@ -259,7 +261,9 @@ public final class LeaderContext {
             call.fail(notLeader.failure("leadership ended before the request was known to be committed", true));
         } else {
             call.fail(Failures.of(
-                    ErrorCode.BUSY, "the request had no effect: one before it was refused", RETRY_AT_ONCE_MS));
+                    ErrorCode.BUSY,
+                    "the request had no effect because an earlier request was refused",
+                    RETRY_AT_ONCE_MS));
         }
     }
 
@@ -336,7 +340,7 @@ public final class LeaderContext {
                             if (failure == null) {
                                 then.run();
                             } else {
-                                call.fail(notLeader.failure("leadership could not be proved", false));
+                                call.fail(notLeader.failure("leadership could not be confirmed by a quorum", false));
                             }
                         },
                         loop);

@@ -172,7 +172,7 @@ final class PartitionReplica {
     }
 
     void lead(long term) {
-        guarded("begin to lead", () -> serveOrWait(term));
+        guarded("become leader", () -> serveOrWait(term));
     }
 
     private void serveOrWait(long term) {
@@ -224,7 +224,7 @@ final class PartitionReplica {
                 pump.leader().failed(entry, certain);
                 machine.tellSettled();
             }
-            guarded("go on leading", this::resumeIfAllCameBack);
+            guarded("continue as leader", this::resumeIfAllCameBack);
         });
     }
 

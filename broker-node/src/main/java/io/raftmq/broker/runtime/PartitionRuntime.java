@@ -129,7 +129,10 @@ public final class PartitionRuntime implements GroupListener {
         int size = call.size();
         if (!admission.admit(size)) {
             counters.refused.increment();
-            call.fail(Failures.of(ErrorCode.BUSY, "partition " + id + " is at its bound", RETRY_WHEN_FULL_MS));
+            call.fail(Failures.of(
+                    ErrorCode.BUSY,
+                    "partition " + id + " has too many requests in flight; retry later",
+                    RETRY_WHEN_FULL_MS));
             return;
         }
         call.whenAnswered(() -> admission.release(size));
@@ -183,7 +186,7 @@ public final class PartitionRuntime implements GroupListener {
     public CompletableFuture<Void> handOver(PeerAddress to) {
         RaftGroup from = group;
         if (from == null) {
-            return CompletableFuture.failedFuture(new NotLeaderException("partition " + id + " is being started"));
+            return CompletableFuture.failedFuture(new NotLeaderException("partition " + id + " is starting"));
         }
         CompletableFuture<Void> ready = new CompletableFuture<>();
         mailbox.submit(() -> {

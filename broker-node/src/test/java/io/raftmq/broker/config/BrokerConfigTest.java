@@ -65,9 +65,9 @@ class BrokerConfigTest {
         ConfigException refused = catchThrowableOfType(ConfigException.class, () -> BrokerConfig.of(texts, Map.of()));
         assertThat(refused.problems())
                 .contains(
-                        "client.tls.certificate: must be given when client.tls is not off",
-                        "raft.tls.authority: must be given when raft.tls is not off")
-                .anyMatch(problem -> problem.startsWith("client.tls.authority: must be given when client.tls.client"));
+                        "client.tls.certificate: is required when client.tls is not off",
+                        "raft.tls.authority: is required when raft.tls is not off")
+                .anyMatch(problem -> problem.startsWith("client.tls.authority: is required when client.tls.client"));
     }
 
     @Test
@@ -98,10 +98,10 @@ class BrokerConfigTest {
         texts.put("utterly.different.thing", "1");
         ConfigException e = catchThrowableOfType(ConfigException.class, () -> BrokerConfig.of(texts, Map.of()));
         assertThat(e.problems())
-                .anySatisfy(p -> assertThat(p).contains("node.idd: no such setting; did you mean node.id?"));
-        assertThat(e.problems()).contains("utterly.different.thing: no such setting");
+                .anySatisfy(p -> assertThat(p).contains("node.idd: unknown setting; did you mean node.id?"));
+        assertThat(e.problems()).contains("utterly.different.thing: unknown setting");
         assertThat(e.problems()).anyMatch(p -> p.startsWith("node.id: 'zero' is not a whole number"));
-        assertThat(e.problems()).anyMatch(p -> p.startsWith("data.dir: must be given"));
+        assertThat(e.problems()).anyMatch(p -> p.startsWith("data.dir: is required"));
         assertThat(e.problems()).anyMatch(p -> p.startsWith("client.port: '99999' is out of range, 0 to 65535"));
         assertThat(e.problems()).anyMatch(p -> p.startsWith("log.segment.bytes: '12 parsecs' is not a size"));
         assertThat(e.problems()).anyMatch(p -> p.startsWith("net.idle-close: '10' is not a duration"));
@@ -112,12 +112,12 @@ class BrokerConfigTest {
 
     @Test
     void refusesValuesThatContradictEachOther() {
-        assertProblem("advertised.host: must be given", Map.of("listen.host", "0.0.0.0"));
+        assertProblem("advertised.host: is required", Map.of("listen.host", "0.0.0.0"));
         assertProblem("must differ", Map.of("client.port", "9712"));
         assertProblem("disk.refuse.percent", Map.of("disk.trim.percent", "95"));
-        assertProblem("names a node id twice", Map.of("cluster.initial", "2@a:1:2,2@b:1:2"));
+        assertProblem("duplicate node id", Map.of("cluster.initial", "2@a:1:2,2@b:1:2"));
         assertProblem("but this node is 1@127.0.0.1:9712:9711", Map.of("cluster.initial", "1@127.0.0.1:7:9711"));
-        assertProblem("data.dir: must be given", Map.of("data.dir", " "));
+        assertProblem("data.dir: is required", Map.of("data.dir", " "));
         assertProblem("data.dir: is not a path", Map.of("data.dir", "a\0b"));
         assertProblem("is too large", Map.of("log.max.bytes", "99999999999999999TiB"));
     }

@@ -108,10 +108,10 @@ class FilterGrammarTest {
                 sql: price == 3 ; 12 ; not '='
                 sql: price != 3 ; 11 ; '<>'
                 sql: price BETWEEN 5 AND 3 ; 19 ; lower bound
-                sql: price BETWEEN 'a' AND 'b' ; 11 ; BETWEEN compares numbers
+                sql: price BETWEEN 'a' AND 'b' ; 11 ; BETWEEN requires numbers
                 sql: price IN () ; 15 ; not ')'
-                sql: price IN ('a', 3) ; 20 ; IN has
-                sql: price IN (a) ; 15 ; IN has
+                sql: price IN ('a', 3) ; 20 ; IN requires
+                sql: price IN (a) ; 15 ; IN requires
                 sql: (price = 3 ; 15 ; ')'
                 sql: price = 3) ; 14 ; not ')'
                 sql: price = 3 4 ; 15 ; not '4'
@@ -121,7 +121,7 @@ class FilterGrammarTest {
                 sql: price NOT 3 ; 15 ; BETWEEN, IN
                 sql: price CONTAINS 3 ; 20 ; single quotes
                 sql: 'a' CONTAINS 'a' ; 5 ; a property is expected
-                sql: 'a' = 3 ; 9 ; never alike
+                sql: 'a' = 3 ; 9 ; incompatible types
                 sql: a = (b = 3) ; 9 ; not a condition
                 sql: price # 3 ; 11 ; '#'
                 sql: price = 1e999 ; 13 ; too large

@@ -143,12 +143,12 @@ class DiskWatchTest {
                 disk.look();
             }
             assertThat(log.list).hasSize(1);
-            assertThat(log.list.get(0).getFormattedMessage()).contains("86 %", "go before");
+            assertThat(log.list.get(0).getFormattedMessage()).contains("86 %", "deleting the oldest");
             for (int i = 0; i < 1_000; i++) {
                 disk.look();
             }
             assertThat(log.list).hasSize(2);
-            assertThat(log.list.get(1).getFormattedMessage()).contains("84 %", "are kept");
+            assertThat(log.list.get(1).getFormattedMessage()).contains("84 %", "normal retention");
         } finally {
             logger.detachAppender(log);
         }

@@ -58,7 +58,7 @@ class BootstrapTest {
     void contradictionsAreRefused() {
         assertThat(Bootstrap.next(fresh(1), INITIAL, Map.of(2, freshPeer(3))))
                 .isEqualTo(new BootstrapStep.Refuse(
-                        "the node listed as 2 says it is node 3: cluster.initial or a node.id is wrong"));
+                        "the node listed as 2 identifies itself as node 3: check cluster.initial and node.id"));
         PeerIdentity foreign = new PeerIdentity(3, directory(3), true, "other", List.of());
         assertThat(Bootstrap.next(fresh(1), INITIAL, Map.of(2, formedPeer(2), 3, foreign)))
                 .isInstanceOf(BootstrapStep.Refuse.class);

@@ -83,7 +83,7 @@ class DataDirectoryTest {
         DataDirectory.open(dir, 1, A).close();
         Files.createDirectory(dir.resolve("store"));
         Files.delete(dir.resolve("identity"));
-        assertRefused(1, "holds store and no identity file");
+        assertRefused(1, "contains store but no identity file");
     }
 
     @Test

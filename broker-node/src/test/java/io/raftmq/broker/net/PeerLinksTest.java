@@ -28,7 +28,7 @@ class PeerLinksTest {
             CompletableFuture<PingResponse> lost = ping(links, node);
             try (Socket silent = node.accept()) {
                 // Its time may be over before this side has heard that it is connected.
-                assertThatThrownBy(lost::join).hasMessageFindingMatch("did not answer PING|was not reached");
+                assertThatThrownBy(lost::join).hasMessageFindingMatch("did not respond to PING|was not reached");
                 CompletableFuture<Socket> replaced = CompletableFuture.supplyAsync(() -> accept(node));
                 while (!replaced.isDone()) {
                     assertThatThrownBy(ping(links, node)::join).isNotNull();

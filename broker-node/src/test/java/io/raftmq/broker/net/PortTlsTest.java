@@ -73,7 +73,7 @@ class PortTlsTest {
         try (WireProbe probe = new WireProbe(server.port())) {
             WireProbe.Reply reply = probe.ask(ApiKey.PING, PingRequest.getDefaultInstance());
             assertThat(reply.code()).isEqualTo(ErrorCode.TLS_REQUIRED);
-            assertThat(reply.failure().getMessage()).contains("only connections with TLS");
+            assertThat(reply.failure().getMessage()).contains("only TLS connections");
             assertThat(probe.closedByPeer()).isTrue();
         }
     }

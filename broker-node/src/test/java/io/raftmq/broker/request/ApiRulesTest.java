@@ -98,7 +98,7 @@ class ApiRulesTest {
         allowed(ApiKey.RECEIVE, receive, billing);
         allowed(ApiKey.SUBSCRIBE, subscribe, billing);
         allowed(ApiKey.FETCH, FetchRequest.newBuilder().setTopicUid(1).build(), billing);
-        refused(ApiKey.RECEIVE, receive.toBuilder().setTopicUid(2).build(), billing, "topic of uid 2");
+        refused(ApiKey.RECEIVE, receive.toBuilder().setTopicUid(2).build(), billing, "topic with uid 2");
         refused(ApiKey.RECEIVE, receive.toBuilder().setGroup("").build(), billing, "group");
         refused(ApiKey.RECEIVE, receive.toBuilder().setDeadLettersOf("shop").build(), billing, "--group shop");
         refused(

@@ -129,8 +129,8 @@ class ClusterScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2 replicas have yet to catch up with their leaders, 0, node 1 runs; this may take some minutes: 2 replicas",
-        "1 replicas know no leader,                          1, node 1 is not ready after 0 s: 1 replicas know no leader"
+        "2 replicas are still catching up with their leaders, 0, node 1 runs; this may take some minutes: 2 replicas",
+        "1 replicas have no known leader,                    1, node 1 is not ready after 0 s: 1 replicas have no known leader"
     })
     void waitsForANodeAsLongAsItCatchesUp(String reason, int exitCode, String told) throws Exception {
         AtomicInteger asked = new AtomicInteger();

@@ -25,27 +25,29 @@ final class Checks {
     static <A> Decision.@Nullable Refused<A> group(String name) {
         int bytes = name.length() > 2 * MAX_GROUP_BYTES ? name.length() : name.getBytes(StandardCharsets.UTF_8).length;
         int most = DeadLetterNames.isReader(name) ? 2 * MAX_GROUP_BYTES : MAX_GROUP_BYTES; // two names in one
-        return within("the group's name in bytes", bytes, 1, most);
+        return within("the group name's length in bytes", bytes, 1, most);
     }
 
     static <A> Decision.@Nullable Refused<A> note(String note) {
         int bytes = note.getBytes(StandardCharsets.UTF_8).length;
-        return within("the note in bytes", bytes, 0, MAX_NOTE_BYTES);
+        return within("the note's length in bytes", bytes, 0, MAX_NOTE_BYTES);
     }
 
     static <A> Decision.@Nullable Refused<A> member(String name) {
         int bytes = name.length() > EntryFormat.MAX_MEMBER_BYTES
                 ? name.length()
                 : name.getBytes(StandardCharsets.UTF_8).length;
-        return within("the member's id in bytes", bytes, 1, EntryFormat.MAX_MEMBER_BYTES);
+        return within("the member id's length in bytes", bytes, 1, EntryFormat.MAX_MEMBER_BYTES);
     }
 
     static <A> Decision.@Nullable Refused<A> claimKey(String group, String key) {
-        return first(group(group), within("the key in bytes", bytes(key, MAX_CLAIM_KEY_BYTES), 1, MAX_CLAIM_KEY_BYTES));
+        return first(
+                group(group),
+                within("the key's length in bytes", bytes(key, MAX_CLAIM_KEY_BYTES), 1, MAX_CLAIM_KEY_BYTES));
     }
 
     static <A> Decision.@Nullable Refused<A> notZero(String what, long value) {
-        return value == 0 ? refusal(what + " is 0") : null;
+        return value == 0 ? refusal(what + " must not be 0") : null;
     }
 
     static <A> Decision.Refused<A> refusal(String message) {
@@ -61,7 +63,9 @@ final class Checks {
         return value >= least && value <= most
                 ? null
                 : new Decision.Refused<>(
-                        ErrorCode.INVALID_ARGUMENT, what + " is " + value + ", not " + least + " to " + most, 0);
+                        ErrorCode.INVALID_ARGUMENT,
+                        what + " is " + value + "; it must be from " + least + " to " + most,
+                        0);
     }
 
     static <A> Decision.@Nullable Refused<A> runs(List<AckRun> runs) {

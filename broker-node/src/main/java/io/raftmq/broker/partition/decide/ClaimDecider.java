@@ -68,7 +68,8 @@ final class ClaimDecider {
         if (found == null && !roomForOneMore(time)) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
-                    "the partition holds " + pipeline.limits().keys().maxClaims() + " claims",
+                    "the partition has reached its limit of "
+                            + pipeline.limits().keys().maxClaims() + " claims",
                     RETRY_WHEN_FULL_MS);
         }
         long token = found != null && verdict == Verdict.TAKEN_BEFORE
@@ -89,7 +90,7 @@ final class ClaimDecider {
         Decision.Refused<Long> refused = Checks.first(
                 pipeline.refused(), Checks.claimKey(request.getGroup(), request.getKey()), duration(word, request));
         if (refused != null || word == null) {
-            return refused != null ? refused : Checks.refusal("the action is not known here");
+            return refused != null ? refused : Checks.refusal("unknown claim action");
         }
         long time = pipeline.time(nowMs);
         KeyHash key = hash(request.getGroup(), request.getKey());
@@ -99,7 +100,7 @@ final class ClaimDecider {
             return new Decision.Refused<>(
                     ErrorCode.CLAIM_LOST,
                     "claim " + request.getToken() + " of group " + request.getGroup()
-                            + (found == null ? " is forgotten" : " was replaced by claim " + found.token()),
+                            + (found == null ? " has expired" : " was replaced by claim " + found.token()),
                     0);
         }
         if (found == null || effect == Effect.IS_SO) {

@@ -32,7 +32,7 @@ final class CopyDecider {
             return refused;
         }
         if (request.getSource().equals(request.getTarget())) {
-            return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "a group is not copied onto itself", 0);
+            return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "a group cannot be copied onto itself", 0);
         }
         long time = pipeline.time(nowMs);
         ConsumerGroup source = opener.find(request.getSource());
@@ -65,10 +65,10 @@ final class CopyDecider {
         long earliest = checkpoints.earliest(source.number());
         return new Decision.Refused<>(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                "where group " + source.name() + " stood at " + atMs + " is not known; "
+                "the position of group " + source.name() + " at " + atMs + " is not known; "
                         + (earliest < 0
-                                ? "only where it stands now is"
-                                : "the earliest that is known is of " + earliest),
+                                ? "only its current position is available"
+                                : "the earliest known position is at " + earliest),
                 0);
     }
 }

@@ -147,7 +147,7 @@ public final class DeadLetterDecider {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
                     "group " + name + " has " + group.outstanding().messages()
-                            + " messages outstanding; no dead letters are resent " + "before some of those are done",
+                            + " messages outstanding; ack some before resending dead letters",
                     1_000);
         }
         found.sort(Comparator.comparingLong(Letter::number));

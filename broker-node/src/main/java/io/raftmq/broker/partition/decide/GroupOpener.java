@@ -30,8 +30,8 @@ final class GroupOpener {
     <A> Decision<A> tooManyGroups() {
         return new Decision.Refused<>(
                 ErrorCode.BUSY,
-                "the partition holds " + pipeline.limits().maxGroups() + " consumer groups; delete unused ones"
-                        + " (those of pull consumers are forgotten after a week)",
+                "the partition has reached its limit of " + pipeline.limits().maxGroups()
+                        + " consumer groups; delete unused ones (groups of pull consumers expire after a week)",
                 RETRY_AFTER_MS);
     }
 
@@ -59,7 +59,7 @@ final class GroupOpener {
         pipeline.append(new OpenGroup(name), timeMs);
         ConsumerGroup opened = find(name);
         if (opened == null) {
-            throw new IllegalStateException("group " + name + " was opened and is not there");
+            throw new IllegalStateException("group " + name + " is missing after it was opened");
         }
         return opened;
     }

@@ -56,7 +56,9 @@ final class HalfDecider {
         int mostBytes = CheckedBatch.MAX_BYTES - Pipeline.RECORD_BYTES;
         if (batch.bytes().remaining() > mostBytes) {
             return new Decision.Refused<>(
-                    ErrorCode.MESSAGE_TOO_LARGE, "a batch of half messages has at most " + mostBytes + " bytes", 0);
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "a batch of half messages may have at most " + mostBytes + " bytes",
+                    0);
         }
         int count = batch.header().count();
         int most = pipeline.limits().transactions().maxOpen();
@@ -64,8 +66,8 @@ final class HalfDecider {
                 ? null
                 : new Decision.Refused<>(
                         ErrorCode.BUSY,
-                        "the partition holds " + transactions().size() + " of at most " + most
-                                + " transactions without a decision",
+                        "the partition has " + transactions().size() + " unresolved transactions, and the limit is "
+                                + most + "; commit or roll back some",
                         RETRY_WHEN_FULL_MS);
     }
 
@@ -78,7 +80,7 @@ final class HalfDecider {
         Decision.Refused<List<TransactionEnded>> refused = Checks.first(
                 pipeline.refused(),
                 request.getOperator() ? null : Checks.group(request.getProducerGroup()),
-                Checks.within("the number of ends", request.getEndsCount(), 1, MAX_ENDS));
+                Checks.within("the number of transactions to end", request.getEndsCount(), 1, MAX_ENDS));
         if (refused != null) {
             return refused;
         }

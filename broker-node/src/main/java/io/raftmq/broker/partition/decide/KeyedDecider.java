@@ -51,8 +51,8 @@ final class KeyedDecider {
         BatchTraits traits = batch.traits();
         for (int slot = 0; slot < batch.header().count(); slot++) {
             if (!traits.get(slot).hasDedupe()) {
-                return Checks.refusal("a batch has dedupe keys on all its messages or on none; message " + slot
-                        + " has none: send it apart");
+                return Checks.refusal("either all messages of a batch have dedupe keys or none do; message " + slot
+                        + " has none: send it separately");
             }
         }
         int mostBytes =
@@ -60,12 +60,12 @@ final class KeyedDecider {
         if (batch.bytes().remaining() > mostBytes) {
             return new Decision.Refused<>(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "a batch of " + batch.header().count() + " messages with dedupe keys has at most "
-                            + Math.max(0, mostBytes) + " bytes: send fewer at once",
+                    "a batch of " + batch.header().count() + " messages with dedupe keys may have at most "
+                            + Math.max(0, mostBytes) + " bytes: send smaller batches",
                     0);
         }
         return batch.header().kind().isHeld() && batch.header().count() > 1
-                ? Checks.refusal("a timed or transactional message with a dedupe key has a batch of its own")
+                ? Checks.refusal("a delayed or transactional message with a dedupe key must be sent in its own batch")
                 : null;
     }
 
@@ -80,7 +80,7 @@ final class KeyedDecider {
         }
         if (terms.transaction() != null && sifted.get(0).repeated()) {
             return new Decision.Refused<>(
-                    ErrorCode.DEDUPE_KEY_TAKEN, "a message was stored under the same dedupe key before", 0);
+                    ErrorCode.DEDUPE_KEY_TAKEN, "a message with the same dedupe key is already stored", 0);
         }
         if (sifted.stream().allMatch(Sifted::repeated)) {
             return skip(batch.header(), sifted, time);
@@ -89,7 +89,7 @@ final class KeyedDecider {
         if (pipeline.view().keyed.table().size() + added > bound()) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
-                    "the partition remembers " + bound()
+                    "the partition has reached its limit of " + bound()
                             + " dedupe keys; shorten the topic's dedupe window or add partitions",
                     RETRY_WHEN_FULL_MS);
         }
@@ -118,7 +118,7 @@ final class KeyedDecider {
             if (held != null && held.kind() == BatchKind.HALF) {
                 return new Decision.Refused<>(
                         ErrorCode.BUSY,
-                        "a transaction that is not decided yet has a message under the same dedupe key",
+                        "an unresolved transaction has a message with the same dedupe key",
                         RETRY_WHEN_UNDECIDED_MS);
             }
         }

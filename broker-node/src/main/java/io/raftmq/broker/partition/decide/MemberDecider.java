@@ -53,7 +53,8 @@ public final class MemberDecider {
                 && pipeline.view().members.of(group.number()).size() >= MAX_MEMBERS) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
-                    "group " + request.getGroup() + " has " + MAX_MEMBERS + " members with an offset here already",
+                    "group " + request.getGroup() + " has reached the limit of " + MAX_MEMBERS
+                            + " members with an offset in this partition",
                     RETRY_AFTER_MS);
         }
         long resets = stored == null ? 0 : stored.resets();

@@ -51,14 +51,16 @@ final class OffsetDecider {
                 Checks.group(request.getGroup()),
                 Checks.within("offset", request.getOffset(), 0, Long.MAX_VALUE),
                 Checks.within("epoch", request.getEpoch(), 0, Long.MAX_VALUE),
-                Checks.within("the metadata in bytes", metadataBytes, 0, Checks.MAX_METADATA_BYTES));
+                Checks.within("the metadata's length in bytes", metadataBytes, 0, Checks.MAX_METADATA_BYTES));
         if (refused != null) {
             return refused;
         }
         long end = applied.head.endOffset();
         if (request.getOffset() > end) {
             return new Decision.Refused<>(
-                    ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + request.getOffset() + " is above the end " + end, 0);
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "offset " + request.getOffset() + " is beyond the end offset " + end,
+                    0);
         }
         long offset = Math.max(request.getOffset(), pipeline.view().head.logStart());
         if (!request.getMember().isEmpty()) {
@@ -114,7 +116,7 @@ final class OffsetDecider {
             return refused;
         }
         if (request.getToCase() == ResetOffsetRequest.ToCase.TO_NOT_SET) {
-            return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "say where to reset the group to", 0);
+            return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "specify the position to reset the group to", 0);
         }
         long offset = target(request);
         return switch (mode) {
@@ -139,14 +141,14 @@ final class OffsetDecider {
 
     static <A> Decision<A> wasReset(String group) {
         return new Decision.Refused<>(
-                ErrorCode.POSITION_RESET, "the offset of group " + group + " was reset: read it anew", 0);
+                ErrorCode.POSITION_RESET, "the offset of group " + group + " was reset: fetch the offset again", 0);
     }
 
     private static <A> Decision<A> fenced(String group, long epoch, long owner) {
-        String who = epoch == 0 ? "who has no epoch" : "the owner of epoch " + epoch;
+        String who = epoch == 0 ? "a consumer without an epoch" : "the consumer with epoch " + epoch;
         return new Decision.Refused<>(
                 ErrorCode.FENCED,
-                "the partition is not (any more) of " + who + " in group " + group + ", but of epoch " + owner,
+                who + " does not own the partition in group " + group + "; the current owner has epoch " + owner,
                 0);
     }
 

@@ -103,11 +103,13 @@ public final class Pipeline {
     public <A> Decision.@Nullable Refused<A> refused() {
         switch (mode) {
             case ENDED -> {
-                return new Decision.Refused<>(ErrorCode.NOT_LEADER, "this replica does not lead (any more)", 0);
+                return new Decision.Refused<>(ErrorCode.NOT_LEADER, "this replica is not the leader", 0);
             }
             case SETTLING -> {
                 return new Decision.Refused<>(
-                        ErrorCode.BUSY, "the partition settles after a failed proposal", RETRY_AFTER_MS);
+                        ErrorCode.BUSY,
+                        "the partition is recovering from a failed proposal; retry later",
+                        RETRY_AFTER_MS);
             }
             default -> {
                 int entries = inFlight.size() + closed.size();
@@ -115,7 +117,9 @@ public final class Pipeline {
                     return null;
                 }
                 return new Decision.Refused<>(
-                        ErrorCode.BUSY, unappliedBytes() + " bytes wait to be replicated", RETRY_AFTER_MS);
+                        ErrorCode.BUSY,
+                        unappliedBytes() + " bytes are waiting for replication; retry later",
+                        RETRY_AFTER_MS);
             }
         }
     }

@@ -68,8 +68,8 @@ final class ProduceDecider {
             if (header.firstSequence() != 0) {
                 return refuse(
                         ErrorCode.UNKNOWN_PRODUCER,
-                        "producer " + header.producerId() + " is not known here and begins at sequence "
-                                + header.firstSequence() + "; begin a new producer id");
+                        "producer " + header.producerId() + " is unknown to this partition but starts at sequence "
+                                + header.firstSequence() + "; use a new producer id");
             }
             return roomForOneMore(time) ? store(batch, terms, time) : tooManyProducers();
         }
@@ -116,7 +116,8 @@ final class ProduceDecider {
         }
         return refuse(
                 ErrorCode.INVALID_ARGUMENT,
-                "sequence " + header.firstSequence() + " was stored with other neighbours; repeat a batch as it was");
+                "sequence " + header.firstSequence()
+                        + " was stored as part of a different batch; retry a batch unchanged");
     }
 
     private Decision<Produced> otherEpoch(CheckedBatch batch, SendTerms terms, ProducerState producer, long time) {
@@ -159,7 +160,7 @@ final class ProduceDecider {
         if ((kind == BatchKind.HALF) != (terms != null)) {
             return refuse(
                     ErrorCode.INVALID_ARGUMENT,
-                    "half messages come with the terms of their transactions, and no others do");
+                    "half messages require transaction parameters, and other messages must not have them");
         }
         if (terms != null) {
             return halves.refusedBegin(terms, batch);
@@ -179,7 +180,7 @@ final class ProduceDecider {
                 ? null
                 : new Decision.Refused<>(
                         ErrorCode.BUSY,
-                        "the partition holds " + most + " messages that are not due yet",
+                        "the partition has reached its limit of " + most + " pending delayed messages",
                         HELD_RETRY_MS);
     }
 
@@ -198,7 +199,7 @@ final class ProduceDecider {
     }
 
     private static Decision<Produced> tooManyProducers() {
-        return new Decision.Refused<>(ErrorCode.BUSY, "too many producers begin at once in this partition", 50);
+        return new Decision.Refused<>(ErrorCode.BUSY, "too many new producers in this partition; retry later", 50);
     }
 
     private static Decision<Produced> gap(BatchHeader header, long expected) {

@@ -42,7 +42,8 @@ public final class ProposedEntry {
      */
     public ByteBuffer payload() {
         if (payload == null) {
-            throw new IllegalStateException("entry " + ordinal + (outcome == null ? " is still open" : " has settled"));
+            throw new IllegalStateException(
+                    "entry " + ordinal + (outcome == null ? " is still pending" : " has settled"));
         }
         return payload.duplicate();
     }
@@ -126,7 +127,7 @@ public final class ProposedEntry {
 
     public void tell() {
         if (outcome == null || told) {
-            throw new IllegalStateException("entry " + ordinal + " has nothing to tell, outcome " + outcome);
+            throw new IllegalStateException("entry " + ordinal + " has no result, outcome " + outcome);
         }
         told = true;
         tell(answers, outcome);

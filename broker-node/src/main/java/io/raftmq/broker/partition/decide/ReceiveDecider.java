@@ -70,7 +70,7 @@ final class ReceiveDecider {
             return refused;
         }
         if (nowMs < restsUntilMs) {
-            return new Decision.Refused<>(ErrorCode.BUSY, "leadership is being handed over", RETRY_RESTING_MS);
+            return new Decision.Refused<>(ErrorCode.BUSY, "leadership is being transferred", RETRY_RESTING_MS);
         }
         long time = pipeline.time(nowMs);
         ConsumerGroup group = opener.find(request.getGroup());
@@ -178,7 +178,7 @@ final class ReceiveDecider {
                 Checks.group(request.getGroup()),
                 request.getMember().isEmpty() ? null : Checks.member(request.getMember()),
                 request.getWatch()
-                        ? Checks.within("max_messages of a watch", request.getMaxMessages(), 0, 0)
+                        ? Checks.within("max_messages of a watch request", request.getMaxMessages(), 0, 0)
                         : Checks.within("max_messages", request.getMaxMessages(), 1, Checks.MAX_MESSAGES),
                 Checks.within(
                         "invisible_ms",
@@ -198,7 +198,9 @@ final class ReceiveDecider {
         return LeaseId.exists(pipeline.term(), pipeline.leases() + 1)
                 ? null
                 : new Decision.Refused<>(
-                        ErrorCode.BUSY, "this leader has given all the leases it can; move leadership", 1_000);
+                        ErrorCode.BUSY,
+                        "this leader has run out of lease ids; transfer the partition's leadership",
+                        1_000);
     }
 
     /** Letters that left a dead letter queue leave gaps: the cursor goes over them. */
@@ -242,8 +244,8 @@ final class ReceiveDecider {
                 ErrorCode.BUSY,
                 "group " + group.name() + " has " + group.outstanding().messages() + " messages in "
                         + group.outstanding().runs()
-                        + " runs delivered and not acked, or parked behind such of their message groups ("
-                        + group.lanes().counts().parked() + "); no new ones are delivered before some are acked",
+                        + " runs that are unacked, or waiting behind unacked messages of their message groups ("
+                        + group.lanes().counts().parked() + "); ack some to receive more",
                 (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));
     }
 

@@ -54,7 +54,7 @@ final class RedeliverDecider {
                 pipeline.refused(),
                 Checks.group(name),
                 Checks.within("offset", offset, 0, Long.MAX_VALUE - 1),
-                Checks.notZero("the redelivery's id", id.high() | id.low()));
+                Checks.notZero("the redelivery id", id.high() | id.low()));
         if (refused != null) {
             return refused;
         }
@@ -63,7 +63,11 @@ final class RedeliverDecider {
             return refuse(ErrorCode.UNKNOWN_GROUP, "group " + name + " has received nothing in this partition", 0);
         }
         if (group.cursor() == ConsumerGroup.NOT_STARTED) {
-            return refuse(ErrorCode.WRONG_GROUP_MODE, "group " + name + " gets no single messages here: reset it", 0);
+            return refuse(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + name
+                            + " does not receive individual messages in this partition: reset its offset instead",
+                    0);
         }
         if (pipeline.view().redeliveries.contains(id)) {
             return pipeline.afterAll(true);
@@ -82,7 +86,7 @@ final class RedeliverDecider {
             return refuse(
                     ErrorCode.MESSAGE_LEASED,
                     "a member of group " + group.name() + " (" + stories.member(run.member())
-                            + ") has the message until " + run.deadlineMs() + ", group time in ms",
+                            + ") holds a lease on the message until " + run.deadlineMs() + " (Raft group time in ms)",
                     0);
         }
         if (!run.isParked()) {
@@ -113,10 +117,13 @@ final class RedeliverDecider {
         Letter letter = deadLetters.letterOf(group, offset);
         if (deadLetters.isArriving(group, offset)
                 || (letter != null && deadLetters.isLeaving(group, letter.number()))) {
-            return refuse(ErrorCode.BUSY, "the message's dead letter is on its way", IN_FLIGHT_RETRY_MS);
+            return refuse(
+                    ErrorCode.BUSY,
+                    "the message's dead letter is being created or resent; retry later",
+                    IN_FLIGHT_RETRY_MS);
         }
         if (letter == null && offset < pipeline.view().head.logStart()) {
-            return refuse(ErrorCode.MESSAGE_GONE, "the message at offset " + offset + " is not retained any more", 0);
+            return refuse(ErrorCode.MESSAGE_GONE, "the message at offset " + offset + " is no longer retained", 0);
         }
         if (group.outstanding().messages() >= pipeline.limits().maxOutstandingMessages()) {
             return refuse(

@@ -53,7 +53,7 @@ public final class ByteSource {
     public int varint(int least, int most) {
         long value = varint();
         if (value < least || value > most) {
-            throw new UnreadableEntryException(value + " is not within " + least + " and " + most);
+            throw new UnreadableEntryException(value + " is not between " + least + " and " + most);
         }
         return (int) value;
     }
@@ -68,7 +68,7 @@ public final class ByteSource {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
         } catch (CharacterCodingException e) {
-            throw new UnreadableEntryException("a text is not UTF-8", e);
+            throw new UnreadableEntryException("a string is not valid UTF-8", e);
         }
     }
 
@@ -82,7 +82,7 @@ public final class ByteSource {
 
     public void end() {
         if (left() != 0) {
-            throw new UnreadableEntryException(left() + " bytes too many");
+            throw new UnreadableEntryException(left() + " unexpected trailing bytes");
         }
     }
 

@@ -40,7 +40,7 @@ final class DeadLetterCodec {
             letters(r.group(), r.letters(), to);
             return RecordType.DROP_LETTERS;
         }
-        throw new IllegalArgumentException("not known here: " + record);
+        throw new IllegalArgumentException("unknown record: " + record);
     }
 
     static int write(Fail record, ByteSink to) {
@@ -150,7 +150,7 @@ final class DeadLetterCodec {
     static DeadReason reason(int code) {
         DeadReason reason = DeadReason.of(code);
         if (reason == null) {
-            throw new UnreadableEntryException("unknown reason of a dead letter " + code);
+            throw new UnreadableEntryException("unknown dead letter reason " + code);
         }
         return reason;
     }

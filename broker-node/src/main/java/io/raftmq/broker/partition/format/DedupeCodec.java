@@ -33,7 +33,7 @@ public final class DedupeCodec {
             ClaimCodec.dues(r.keys(), to);
             return RecordType.DROP_KEYS;
         }
-        throw new IllegalArgumentException("a batch is written as it is: " + record);
+        throw new IllegalArgumentException("a batch must be written verbatim: " + record);
     }
 
     /** What stands behind a batch's bytes. */
@@ -99,7 +99,7 @@ public final class DedupeCodec {
             case NEW -> Slot.NEW;
             case REPEATED -> Slot.REPEATED;
             case REPLACES -> new Slot(false, from.varint());
-            default -> throw new UnreadableEntryException("unknown finding " + code + " for a keyed message");
+            default -> throw new UnreadableEntryException("unknown dedupe result " + code + " for a keyed message");
         };
     }
 }

@@ -33,7 +33,7 @@ final class HeldCodec {
             }
             return RecordType.DROP_BODIES;
         }
-        throw new IllegalArgumentException("a carried batch is written as it is: " + record);
+        throw new IllegalArgumentException("a rewritten batch must be written verbatim: " + record);
     }
 
     /** Writes the body of a {@link Carry} of these bytes, and answers where in it they begin. */
@@ -56,7 +56,8 @@ final class HeldCodec {
                 from.raw(length);
                 yield new Carry(body, at, length);
             }
-            default -> throw new UnreadableEntryException("record type " + type + " is not one of held messages");
+            default ->
+                throw new UnreadableEntryException("record type " + type + " is not a delayed or half message record");
         };
     }
 

@@ -44,7 +44,7 @@ public final class HeldValues {
         ByteSource from = new ByteSource(value);
         int kind = from.u8();
         if (kind > HALF) {
-            throw new UnreadableEntryException("held messages of kind " + kind);
+            throw new UnreadableEntryException("unknown kind of delayed or half message: " + kind);
         }
         int count = from.varint(1, Integer.MAX_VALUE);
         long dueMs = from.varint();
@@ -86,7 +86,7 @@ public final class HeldValues {
         try {
             return BatchTraits.decode(from.raw(from.left()), count);
         } catch (MalformedException e) {
-            throw new UnreadableEntryException("the traits of held messages", e);
+            throw new UnreadableEntryException("the attributes of delayed or half messages", e);
         }
     }
 

@@ -62,7 +62,7 @@ final class LaneCodec {
         try {
             return new Segment(head >>> COUNT_SHIFT, fate, lane);
         } catch (IllegalArgumentException e) {
-            throw new UnreadableEntryException("a cursor's way: " + e.getMessage(), e);
+            throw new UnreadableEntryException("invalid cursor advance: " + e.getMessage(), e);
         }
     }
 

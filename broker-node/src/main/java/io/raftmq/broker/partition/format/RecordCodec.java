@@ -93,7 +93,7 @@ public final class RecordCodec {
         } else if (record instanceof DeadLetterRecord r) {
             return DeadLetterCodec.write(r, to);
         }
-        throw new IllegalArgumentException("a batch is written as it is: " + record);
+        throw new IllegalArgumentException("a batch must be written verbatim: " + record);
     }
 
     /** Reads a record's body; all of it. */
@@ -149,7 +149,7 @@ public final class RecordCodec {
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);
             default ->
                 throw new UnreadableEntryException(
-                        "record type " + type + " is not known here; a newer version wrote it: upgrade this node");
+                        "unknown record type " + type + ", written by a newer version: upgrade this node");
         };
     }
 

@@ -44,7 +44,7 @@ final class TransactionCodec {
             case RecordType.CHECK_TRANSACTIONS -> new CheckTransactions(ids(from));
             case RecordType.END_TRANSACTIONS -> new EndTransactions(from.u8() != 0, by(from), ids(from));
             case RecordType.FORGET_DECISIONS -> new ForgetDecisions(from.varint());
-            default -> throw new UnreadableEntryException("no transaction's record: " + type);
+            default -> throw new UnreadableEntryException("not a transaction record: " + type);
         };
     }
 

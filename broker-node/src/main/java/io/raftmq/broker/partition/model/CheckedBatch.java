@@ -35,7 +35,8 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         ByteBuffer bytes = payload.slice();
         if (bytes.limit() > MAX_BYTES) {
             throw new BatchRefusedException(
-                    ErrorCode.MESSAGE_TOO_LARGE, "a batch holds at most " + MAX_BYTES + " bytes, not " + bytes.limit());
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "a batch may have at most " + MAX_BYTES + " bytes, not " + bytes.limit());
         }
         BatchHeader header;
         try {
@@ -46,7 +47,7 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         if (header.totalBytes() != bytes.limit()) {
             throw new BatchRefusedException(
                     ErrorCode.MALFORMED,
-                    "the payload is " + bytes.limit() + " bytes, its batch " + header.totalBytes());
+                    "the payload has " + bytes.limit() + " bytes, but its batch header says " + header.totalBytes());
         }
         if (header.count() == 1 && header.uncompressedSize() > maxMessageBytes) {
             throw tooLarge(header.uncompressedSize(), maxMessageBytes);
@@ -57,7 +58,7 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         if (!header.crcMatches(bytes, 0)) {
             throw new BatchRefusedException(
                     ErrorCode.CORRUPT_BATCH,
-                    "the batch's CRC32C does not match; it was damaged on the way: send it again");
+                    "the batch's CRC32C does not match; it was corrupted in transit: send it again");
         }
         try {
             checkSizes(header, bytes, maxMessageBytes);
@@ -74,8 +75,8 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
             if (header.uncompressedSize() > MAX_LOOKED_INTO) {
                 throw new BatchRefusedException(
                         ErrorCode.MESSAGE_TOO_LARGE,
-                        "a batch of several messages has at most " + MAX_LOOKED_INTO + " bytes before compression, not "
-                                + header.uncompressedSize());
+                        "a batch of several messages may have at most " + MAX_LOOKED_INTO
+                                + " bytes before compression, not " + header.uncompressedSize());
             }
             MessageHeads messages = MessageHeads.of(batch);
             while (messages.next()) {
@@ -89,6 +90,6 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
     private static BatchRefusedException tooLarge(int bytes, int maxMessageBytes) {
         return new BatchRefusedException(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "the message has " + bytes + " bytes, the topic allows " + maxMessageBytes);
+                "the message has " + bytes + " bytes; the topic's limit is " + maxMessageBytes);
     }
 }

@@ -25,7 +25,7 @@ public record HeldLimits(
                 || releaseChunk < 1
                 || releaseChunksInFlight < 1
                 || carryGarbageBytes < 0) {
-            throw new IllegalArgumentException("every limit is at least 1");
+            throw new IllegalArgumentException("every limit must be at least 1");
         }
     }
 }

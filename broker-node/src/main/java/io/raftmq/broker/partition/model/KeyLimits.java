@@ -13,7 +13,7 @@ public record KeyLimits(int maxClaims, int maxDedupeKeys) {
 
     public KeyLimits {
         if (maxClaims < 1 || maxDedupeKeys < 1) {
-            throw new IllegalArgumentException("every limit is at least 1");
+            throw new IllegalArgumentException("every limit must be at least 1");
         }
     }
 }

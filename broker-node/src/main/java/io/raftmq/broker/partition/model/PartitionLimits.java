@@ -107,7 +107,7 @@ public record PartitionLimits(
                 || maxGroups < 1
                 || maxOutstandingRuns < 1
                 || maxOutstandingMessages < 1) {
-            throw new IllegalArgumentException("every limit is at least 1");
+            throw new IllegalArgumentException("every limit must be at least 1");
         }
     }
 }

@@ -11,8 +11,8 @@ package io.raftmq.broker.partition.model;
 public record Retention(long maxAgeMs, long maxBytes, long pressedBelow) {
     public Retention {
         if (maxAgeMs < -1 || maxBytes < -1 || pressedBelow < 0) {
-            throw new IllegalArgumentException(
-                    "age " + maxAgeMs + ", bytes " + maxBytes + ", pressed below " + pressedBelow);
+            throw new IllegalArgumentException("invalid retention: age " + maxAgeMs + ", bytes " + maxBytes
+                    + ", disk pressure offset " + pressedBelow);
         }
     }
 }

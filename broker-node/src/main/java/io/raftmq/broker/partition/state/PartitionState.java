@@ -123,7 +123,7 @@ public final class PartitionState {
     /** The next timers; only of a leader's view. */
     public DueWindow timers() {
         if (timers == null) {
-            throw new IllegalStateException("timers are watched by leaders alone");
+            throw new IllegalStateException("only leaders watch timers");
         }
         return timers;
     }
@@ -133,7 +133,7 @@ public final class PartitionState {
         if (transactions instanceof AppliedTransactions own) {
             return own;
         }
-        throw new IllegalStateException("a leader's view has only what differs");
+        throw new IllegalStateException("a leader's view holds only uncommitted changes");
     }
 
     /** Of a leader's view: what is applied to it from now on belongs to that entry. */

@@ -78,12 +78,13 @@ public final class QueueIndex implements GroupQueue {
     private BatchTraits decode(QueueEntry entry) {
         byte[] value = state.get(StateKeys.traits(entry.baseOffset()));
         if (value == null) {
-            throw new UnreadableEntryException("the state lacks the traits of offset " + entry.baseOffset());
+            throw new UnreadableEntryException(
+                    "the state lacks the message attributes of offset " + entry.baseOffset());
         }
         try {
             return BatchTraits.decode(ByteBuffer.wrap(value), entry.count());
         } catch (MalformedException e) {
-            throw new UnreadableEntryException("the traits of offset " + entry.baseOffset(), e);
+            throw new UnreadableEntryException("the message attributes of offset " + entry.baseOffset(), e);
         }
     }
 

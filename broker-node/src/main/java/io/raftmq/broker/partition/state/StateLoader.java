@@ -35,7 +35,7 @@ public final class StateLoader {
         try {
             return reading.get();
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            throw new UnreadableEntryException("a key of the state is cut short", e);
+            throw new UnreadableEntryException("a state key is truncated", e);
         }
     }
 

@@ -32,7 +32,8 @@ final class CopyProgressHandler implements ApiHandler {
         if (source != null && source.mode() == GroupMode.BROADCAST) {
             call.fail(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + source.name() + " is a broadcast group: its members have offsets, it has none to copy");
+                    "group " + source.name()
+                            + " is a broadcast group: only its members have offsets, so there is no group progress to copy");
             return;
         }
         long version = partitions.subscriptionVersion(request.getTarget());

@@ -39,11 +39,11 @@ final class FindMessagesHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         FindMessagesRequest request = call.header(FindMessagesRequest.parser());
-        InvalidRequestException.require(request.getByCase() != ByCase.BY_NOT_SET, "a key or a unique id is needed");
+        InvalidRequestException.require(request.getByCase() != ByCase.BY_NOT_SET, "a key or a unique id is required");
         InvalidRequestException.require(
                 request.getMaxMessages() >= 1 && request.getMaxMessages() <= MOST_MESSAGES,
-                "max_messages is 1 to " + MOST_MESSAGES);
-        InvalidRequestException.require(request.getFromOffset() >= 0, "from_offset is negative");
+                "max_messages must be from 1 to " + MOST_MESSAGES);
+        InvalidRequestException.require(request.getFromOffset() >= 0, "from_offset must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(call, leader -> {

@@ -32,8 +32,8 @@ final class ListDeadLettersHandler implements ApiHandler {
         ListDeadLettersRequest request = call.header(ListDeadLettersRequest.parser());
         InvalidRequestException.require(
                 request.getMaxLetters() >= 1 && request.getMaxLetters() <= MOST_LETTERS,
-                "max_letters is " + request.getMaxLetters() + ", not 1 to " + MOST_LETTERS);
-        InvalidRequestException.require(request.getFromNumber() >= 0, "from_number is negative");
+                "max_letters is " + request.getMaxLetters() + "; it must be from 1 to " + MOST_LETTERS);
+        InvalidRequestException.require(request.getFromNumber() >= 0, "from_number must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(call, leader -> answer(call, leader, request));

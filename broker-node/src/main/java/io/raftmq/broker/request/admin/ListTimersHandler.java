@@ -25,9 +25,9 @@ final class ListTimersHandler implements ApiHandler {
     public void handle(Call call) {
         ListTimersRequest request = call.header(ListTimersRequest.parser());
         InvalidRequestException.require(
-                request.getMax() >= 1 && request.getMax() <= MAX_PAGE, "max is 1 to " + MAX_PAGE);
+                request.getMax() >= 1 && request.getMax() <= MAX_PAGE, "max must be from 1 to " + MAX_PAGE);
         InvalidRequestException.require(
-                request.getFromDueMs() >= 0 && request.getFromHeldId() >= 0, "from is not negative");
+                request.getFromDueMs() >= 0 && request.getFromHeldId() >= 0, "from must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(

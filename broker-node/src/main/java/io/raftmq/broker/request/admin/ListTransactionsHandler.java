@@ -27,7 +27,8 @@ final class ListTransactionsHandler implements ApiHandler {
     public void handle(Call call) {
         ListTransactionsRequest request = call.header(ListTransactionsRequest.parser());
         InvalidRequestException.require(
-                request.getMax() >= 1 && request.getMax() <= MOST, "max is 1 to " + MOST + ", not " + request.getMax());
+                request.getMax() >= 1 && request.getMax() <= MOST,
+                "max must be from 1 to " + MOST + ", not " + request.getMax());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(

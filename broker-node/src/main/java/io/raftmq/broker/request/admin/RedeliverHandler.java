@@ -26,7 +26,7 @@ final class RedeliverHandler implements ApiHandler {
     public void handle(Call call) {
         RedeliverRequest request = call.header(RedeliverRequest.parser());
         InvalidRequestException.require(
-                !DeadLetterNames.isReader(request.getGroup()), "a group's name has no slash in it");
+                !DeadLetterNames.isReader(request.getGroup()), "a group name must not contain a slash");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             RedeliveryId id = new RedeliveryId(request.getIdHigh(), request.getIdLow());

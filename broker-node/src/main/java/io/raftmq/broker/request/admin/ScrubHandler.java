@@ -40,7 +40,8 @@ final class ScrubHandler implements ApiHandler {
         long rate = request.getBytesPerSecond();
         InvalidRequestException.require(
                 rate == 0 || rate >= BrokerConfig.Storage.LEAST_SCRUB_RATE,
-                "a scrub reads at least " + BrokerConfig.Storage.LEAST_SCRUB_RATE + " bytes a second, not " + rate);
+                "the scrub rate must be at least " + BrokerConfig.Storage.LEAST_SCRUB_RATE + " bytes per second, not "
+                        + rate);
         if (request.getNodeId() != config.nodeId()) {
             passOn(call, request);
             return;

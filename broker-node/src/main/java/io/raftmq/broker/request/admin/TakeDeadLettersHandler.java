@@ -31,7 +31,7 @@ final class TakeDeadLettersHandler implements ApiHandler {
     public void handle(Call call) {
         TakeDeadLettersRequest request = call.header(TakeDeadLettersRequest.parser());
         InvalidRequestException.require(
-                !DeadLetterNames.isReader(request.getGroup()), "a group's name has no slash in it");
+                !DeadLetterNames.isReader(request.getGroup()), "a group name must not contain a slash");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submit(

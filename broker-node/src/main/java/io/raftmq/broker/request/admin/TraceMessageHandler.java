@@ -45,13 +45,13 @@ final class TraceMessageHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         TraceMessageRequest request = call.header(TraceMessageRequest.parser());
-        InvalidRequestException.require(request.getAtCase() != AtCase.AT_NOT_SET, "an offset or a held id is needed");
-        InvalidRequestException.require(request.getOffset() >= 0, "offset is negative");
+        InvalidRequestException.require(request.getAtCase() != AtCase.AT_NOT_SET, "an offset or a held id is required");
+        InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
         InvalidRequestException.require(
-                request.getAtCase() == AtCase.OFFSET || request.getHeldId() > 0, "held ids are above 0");
+                request.getAtCase() == AtCase.OFFSET || request.getHeldId() > 0, "a held id must be positive");
         InvalidRequestException.require(
                 request.getMaxGroups() >= 1 && request.getMaxGroups() <= MOST_GROUPS,
-                "max_groups is 1 to " + MOST_GROUPS);
+                "max_groups must be from 1 to " + MOST_GROUPS);
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             counters.told();

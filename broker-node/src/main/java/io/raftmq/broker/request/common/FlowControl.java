@@ -112,7 +112,9 @@ public final class FlowControl {
     private static boolean noWait(Call call, int waitMs) {
         if (waitMs > 0) {
             call.fail(Failures.of(
-                    ErrorCode.QUOTA_EXCEEDED, "a quota of the topic, the group or the client is used up", waitMs));
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "throttled: a quota of the topic, the group or the client is exceeded",
+                    waitMs));
         }
         return waitMs == 0;
     }

@@ -37,14 +37,15 @@ public final class GroupFilters {
         if (asked > known && !now.isOfDeletedGroup(request.getGroup(), asked)) {
             call.fail(Failures.of(
                     ErrorCode.BUSY,
-                    "this node has not heard yet of subscription version " + asked + " of group " + request.getGroup(),
+                    "this node does not yet know subscription version " + asked + " of group " + request.getGroup(),
                     RETRY_MS));
             return null;
         }
         if (asked > 0 && asked != known) {
             call.fail(
                     ErrorCode.STALE_SUBSCRIPTION,
-                    "subscription version " + asked + " of group " + request.getGroup() + " is over: subscribe again");
+                    "subscription version " + asked + " of group " + request.getGroup()
+                            + " is outdated: subscribe again");
             return null;
         }
         return request.getDeadLettersOf().isEmpty()

@@ -15,7 +15,7 @@ public final class GroupNames {
     public static String inPartition(String group, String deadLettersOf) {
         InvalidRequestException.require(
                 !DeadLetterNames.isReader(group) && !DeadLetterNames.isReader(deadLettersOf),
-                "a group's name has no slash in it");
+                "a group name must not contain a slash");
         return DeadLetterNames.of(deadLettersOf, group);
     }
 }

@@ -55,7 +55,7 @@ public final class PartitionLookup {
         if (topicUid < 1 || partition < 0) {
             call.fail(
                     topicUid < 1 ? ErrorCode.UNKNOWN_TOPIC : ErrorCode.UNKNOWN_PARTITION,
-                    "no such topic uid or partition");
+                    "invalid topic uid or partition number");
             return null;
         }
         GroupId id = new GroupId(topicUid, partition);
@@ -75,7 +75,9 @@ public final class PartitionLookup {
         if (topic != null) {
             int home = KeyedPartition.ofClaim(group, key, topic.firstPartitions());
             InvalidRequestException.require(
-                    home == partition, "partition " + home + " holds that key's claims, not " + partition);
+                    home == partition,
+                    "the claims of that key are in partition " + home + " of topic " + topic.name()
+                            + ", not in partition " + partition);
         }
         return find(call, topicUid, partition);
     }
@@ -99,7 +101,8 @@ public final class PartitionLookup {
         if (quarantined && quarantine.isOnlyReplica(partition)) {
             call.fail(Failures.of(
                     ErrorCode.DAMAGED_DATA,
-                    "the only replica of " + name + " is damaged and quarantined; the node's /health/ready says why",
+                    "the only replica of " + name
+                            + " is corrupt and quarantined; see the node's /health/ready for the reason",
                     RETRY_DAMAGED_MS));
             return;
         }

@@ -45,19 +45,28 @@ final class AcquireHandler implements ApiHandler {
     private static void acquire(Call call, AcquireRequest request, PartitionRuntime partition, MetadataImage image) {
         if (version(image, request) < request.getEpoch()) {
             call.fail(Failures.of(
-                    ErrorCode.BUSY, "this node does not know of epoch " + request.getEpoch() + " yet", RETRY_AFTER_MS));
+                    ErrorCode.BUSY,
+                    "this node does not yet know epoch " + request.getEpoch() + " of group " + request.getGroup()
+                            + "; retry later",
+                    RETRY_AFTER_MS));
             return;
         }
         if (image.wasDeleted(request.getTopicUid())) {
             // Not FENCED: who has the partition of a topic that was made anew need only look the topic up.
-            call.fail(ErrorCode.UNKNOWN_TOPIC, "the topic was deleted");
+            call.fail(ErrorCode.UNKNOWN_TOPIC, "the topic with uid " + request.getTopicUid() + " was deleted");
             return;
         }
         Owner owner = owner(image, request).orElse(null);
         if (owner == null
                 || owner.epoch() != request.getEpoch()
                 || !owner.member().equals(request.getMember())) {
-            call.fail(ErrorCode.FENCED, "the partition is not (any more) " + request.getMember() + "'s");
+            call.fail(
+                    ErrorCode.FENCED,
+                    "partition " + request.getPartition()
+                            + image.topic(request.getTopicUid())
+                                    .map(topic -> " of topic " + topic.name())
+                                    .orElse("") + " is not assigned to member " + request.getMember() + " of group "
+                            + request.getGroup());
             return;
         }
         long version =

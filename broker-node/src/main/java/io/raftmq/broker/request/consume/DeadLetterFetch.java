@@ -43,7 +43,7 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
         if (request.getOffset() > end) {
             call.fail(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "number " + request.getOffset() + " is above the next dead letter's, " + end);
+                    "dead letter number " + request.getOffset() + " is beyond the next number, " + end);
             return Attempt.ANSWERED;
         }
         Allowance allowed = flow.allowance(call, request.getTopicUid(), null);

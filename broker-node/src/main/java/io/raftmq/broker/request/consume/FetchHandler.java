@@ -39,7 +39,7 @@ final class FetchHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         FetchRequest request = call.header(FetchRequest.parser());
-        InvalidRequestException.require(request.getOffset() >= 0, "offset is negative");
+        InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
         Filter filter = filters.get(call, request.getFilter());
         if (filter == null) {
             return;
@@ -47,7 +47,7 @@ final class FetchHandler implements ApiHandler {
         boolean letters = !request.getDeadLettersOf().isEmpty();
         InvalidRequestException.require(
                 !letters || (filter == Filter.ALL && !request.hasFence()),
-                "dead letters are fetched without a filter and a fence");
+                "a dead letter fetch cannot have a filter or a fence");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null || !flow.admitsReceive(call, request.getTopicUid(), Fences.group(request))) {
             return;
@@ -117,7 +117,8 @@ final class FetchHandler implements ApiHandler {
             if (broken != null) {
                 call.fail(
                         broken,
-                        "the reader's place in group " + request.getFence().getGroup() + " is not its own now");
+                        "the consumer is fenced: its position in group "
+                                + request.getFence().getGroup() + " was reset or reassigned");
                 return Attempt.ANSWERED;
             }
             long start = machine.logStartOffset();
@@ -125,7 +126,7 @@ final class FetchHandler implements ApiHandler {
             if (request.getOffset() < start || request.getOffset() > end) {
                 call.fail(
                         ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "offset " + request.getOffset() + " is outside of the retained " + start + " to " + end);
+                        "offset " + request.getOffset() + " is outside the retained range " + start + " to " + end);
                 return Attempt.ANSWERED;
             }
             List<QueueEntry> fresh = scan(machine, lookedTo);

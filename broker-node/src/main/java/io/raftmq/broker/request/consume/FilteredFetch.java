@@ -93,13 +93,15 @@ final class FilteredFetch implements Poll {
         ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), machine.groups()) : null;
         if (broken != null) {
             call.fail(
-                    broken, "the reader's place in group " + request.getFence().getGroup() + " is not its own now");
+                    broken,
+                    "the consumer is fenced: its position in group "
+                            + request.getFence().getGroup() + " was reset or reassigned");
             return Attempt.ANSWERED;
         }
         if (position < machine.logStartOffset() || position > machine.endOffset()) {
             call.fail(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "offset " + position + " is outside of the retained " + machine.logStartOffset() + " to "
+                    "offset " + position + " is outside the retained range " + machine.logStartOffset() + " to "
                             + machine.endOffset());
             return Attempt.ANSWERED;
         }

@@ -22,7 +22,7 @@ final class ListOffsetsHandler implements ApiHandler {
         ListOffsetsRequest request = call.header(ListOffsetsRequest.parser());
         InvalidRequestException.require(
                 request.getAtCase() != ListOffsetsRequest.AtCase.AT_NOT_SET,
-                "one of earliest, latest and time_ms is needed");
+                "one of earliest, latest and time_ms is required");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(call, leader -> call.answer(answer(leader.machine(), request)));

@@ -33,7 +33,10 @@ final class AwaitAssignmentHandler implements ApiHandler {
         AwaitAssignmentRequest request = call.header(AwaitAssignmentRequest.parser());
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-            call.fail(Failures.of(ErrorCode.BUSY, "too many members wait for assignments here", RETRY_AFTER_MS));
+            call.fail(Failures.of(
+                    ErrorCode.BUSY,
+                    "too many members are waiting for assignments on this node; retry later",
+                    RETRY_AFTER_MS));
             return;
         }
         int wait = Math.max(0, Math.min(MAX_WAIT_MS, request.getMaxWaitMs()));
@@ -59,7 +62,7 @@ final class AwaitAssignmentHandler implements ApiHandler {
     private static void answer(Call call, AwaitAssignmentRequest request, MetadataImage image) {
         ConsumerGroup group = image.group(request.getGroup()).orElse(null);
         if (group == null) {
-            call.fail(ErrorCode.UNKNOWN_GROUP, "no group " + request.getGroup() + " is known here");
+            call.fail(ErrorCode.UNKNOWN_GROUP, "group " + request.getGroup() + " is not known on this node");
             return;
         }
         call.answer(AwaitAssignmentResponse.newBuilder()

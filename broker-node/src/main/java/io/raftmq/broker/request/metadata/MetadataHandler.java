@@ -48,7 +48,7 @@ final class MetadataHandler implements ApiHandler {
     public void handle(Call call) {
         MetadataRequest request = call.header(MetadataRequest.parser());
         InvalidRequestException.require(
-                request.getTopicsCount() <= MAX_TOPICS, "at most " + MAX_TOPICS + " topics in one request");
+                request.getTopicsCount() <= MAX_TOPICS, "a request may name at most " + MAX_TOPICS + " topics");
         MetadataImage image = meta.image();
         Principal who = call.caller().session().principal();
         Predicate<String> sees = Access.sees(who, image);

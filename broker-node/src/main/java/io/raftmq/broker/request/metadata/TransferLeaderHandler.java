@@ -56,17 +56,19 @@ final class TransferLeaderHandler implements ApiHandler {
         MetadataImage now = image.get();
         Topic topic = now.topic(request.getTopic())
                 .orElseThrow(() -> new InvalidRequestException(
-                        ErrorCode.UNKNOWN_TOPIC, "no topic is called " + shortened(request.getTopic())));
-        InvalidRequestException.require(request.getPartition() >= 0, "the partition is negative");
+                        ErrorCode.UNKNOWN_TOPIC, "no such topic: " + shortened(request.getTopic())));
+        InvalidRequestException.require(request.getPartition() >= 0, "partition must not be negative");
         Partition partition = now.partition(topic.group(request.getPartition()))
                 .orElseThrow(() -> new InvalidRequestException(
-                        ErrorCode.UNKNOWN_PARTITION, "the topic has " + topic.partitions() + " partitions"));
+                        ErrorCode.UNKNOWN_PARTITION,
+                        "topic " + topic.name() + " has only " + topic.partitions() + " partitions"));
         PeerAddress to = partition.replicas().stream()
                 .filter(replica -> replica.node() == request.getNodeId())
                 .findFirst()
                 .orElseThrow(() -> new InvalidRequestException(
                         ErrorCode.INVALID_PLACEMENT,
-                        "node " + request.getNodeId() + " has no replica of the partition"))
+                        "node " + request.getNodeId() + " has no replica of partition " + request.getPartition()
+                                + " of topic " + topic.name()))
                 .peer();
         PartitionRuntime runtime = hosted.get(partition.id());
         RaftGroup group = runtime == null ? null : runtime.group();
@@ -103,8 +105,8 @@ final class TransferLeaderHandler implements ApiHandler {
             } else {
                 call.fail(Failures.of(
                                 ErrorCode.BUSY,
-                                "leadership is not handed over now, and follows by itself once it can, unless the partition"
-                                        + " moves: " + failure.getMessage())
+                                "leadership cannot be transferred now; it will be transferred automatically when possible,"
+                                        + " unless the partition moves: " + failure.getMessage())
                         .toBuilder()
                         .setOutcomeUnknown(true)
                         .build());
@@ -115,7 +117,10 @@ final class TransferLeaderHandler implements ApiHandler {
     private void passOn(Call call, TransferLeaderRequest request, MetadataImage now, Partition partition) {
         Node leader = now.node(partition.leader()).orElse(null);
         if (leader == null || leader.client().port() == 0 || call.caller().isFromNode()) {
-            call.fail(ErrorCode.NOT_LEADER, "the partition's leader is not known here");
+            call.fail(
+                    ErrorCode.NOT_LEADER,
+                    "this node does not know the leader of partition " + request.getPartition() + " of topic "
+                            + request.getTopic() + "; retry later");
             return;
         }
         links.call(

@@ -23,7 +23,7 @@ final class CancelTimerHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         CancelTimerRequest request = call.header(CancelTimerRequest.parser());
-        InvalidRequestException.require(request.getHeldId() > 0, "held_id is above 0");
+        InvalidRequestException.require(request.getHeldId() > 0, "held_id must be positive");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submit(

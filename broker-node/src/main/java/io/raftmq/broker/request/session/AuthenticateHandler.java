@@ -36,8 +36,7 @@ final class AuthenticateHandler implements ApiHandler {
         if (access.mode() == Access.Mode.OFF) {
             call.fail(
                     ErrorCode.UNKNOWN_API,
-                    "this node asks nobody who he is, and cannot prove itself either: connect without credentials, or"
-                            + " set access=accept on it");
+                    "authentication is off on this node: connect without credentials, or set access=accept on the node");
             return;
         }
         Session session = call.caller().session();
@@ -45,7 +44,7 @@ final class AuthenticateHandler implements ApiHandler {
         if (login != null) {
             prove(call, session, login, message);
         } else {
-            InvalidRequestException.require(session.isFresh(), "a connection logs in once");
+            InvalidRequestException.require(session.isFresh(), "a connection can log in only once");
             challenge(call, session, message);
         }
     }
@@ -59,7 +58,8 @@ final class AuthenticateHandler implements ApiHandler {
                 send(login.challenge(), login.user(), call);
             } else {
                 session.ended(null);
-                call.fail(Failures.of(ErrorCode.NOT_READY, "the node is starting and knows no users yet", RETRY_MS));
+                call.fail(Failures.of(
+                        ErrorCode.NOT_READY, "the node is starting and has not loaded its users yet", RETRY_MS));
             }
         } catch (ScramException e) {
             session.ended(null);
@@ -99,7 +99,9 @@ final class AuthenticateHandler implements ApiHandler {
         access.newest().whenComplete((image, thrown) -> {
             if (thrown != null || !access.verifier(login.user(), image).equals(login.verifier())) {
                 call.fail(Failures.of(
-                        ErrorCode.NOT_READY, "this node had not heard of the latest change of users", RETRY_MS));
+                        ErrorCode.NOT_READY,
+                        "this node had not applied the latest user change; retry the login",
+                        RETRY_MS));
             } else {
                 access.counters().failed(login.user(), call.caller().address());
                 call.fail(ErrorCode.UNAUTHENTICATED, "wrong user or password");

@@ -181,7 +181,8 @@ public final class Lanes {
     private Run run(long first) {
         @Nullable Run run = table.startingAt(first);
         if (run == null) {
-            throw new IllegalStateException("no run begins at " + first + ", which a lane names");
+            throw new IllegalStateException(
+                    "a FIFO message group refers to offset " + first + ", but no run starts there");
         }
         return run;
     }

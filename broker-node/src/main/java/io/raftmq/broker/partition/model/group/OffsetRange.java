@@ -9,7 +9,7 @@ package io.raftmq.broker.partition.model.group;
 public record OffsetRange(long first, int count) {
     public OffsetRange {
         if (count < 1) {
-            throw new IllegalArgumentException("a range of " + count);
+            throw new IllegalArgumentException("invalid range length " + count);
         }
     }
 

@@ -32,7 +32,7 @@ public record Segment(long count, Fate fate, long lane) {
 
     public Segment {
         if (count < 1 || (fate != Fate.PASSED && count > Integer.MAX_VALUE)) {
-            throw new IllegalArgumentException("a segment of " + count);
+            throw new IllegalArgumentException("invalid segment length " + count);
         }
     }
 

@@ -15,7 +15,7 @@ public record TransactionLimits(int maxOpen, int maxAsked, int maxAskedPerSecond
 
     public TransactionLimits {
         if (maxOpen < 1 || maxAsked < 1 || maxAskedPerSecond < 1 || patienceMs < 1 || remembered < 10) {
-            throw new IllegalArgumentException("every limit is at least 1, remembered ids at least 10");
+            throw new IllegalArgumentException("every limit must be at least 1, and remembered ids at least 10");
         }
     }
 }
