@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** A cluster of one node in this process, for examples to run on, and a client of it. */
-final class ExampleNode implements AutoCloseable {
+public final class ExampleNode implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final BrokerNode node;
     private final String bootstrap;
     private final RaftMqClient client;
 
-    ExampleNode(Path dir) throws Exception {
+    public ExampleNode(Path dir) throws Exception {
         int port = FreePorts.base();
         BrokerConfig config = BrokerConfig.of(
                 Map.of(
@@ -54,11 +54,15 @@ final class ExampleNode implements AutoCloseable {
         return bootstrap;
     }
 
-    RaftMqClient client() {
+    public int httpPort() {
+        return node.httpPort();
+    }
+
+    public RaftMqClient client() {
         return client;
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         Deadline.await(PATIENCE, condition, () -> what);
     }
 

@@ -1,0 +1,147 @@
+package io.raftmq.chaos.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** What the Markdown pages link to and name exists, and no hand-written page is too long. */
+final class ManualTest {
+    private static final int MAX_PAGE_BYTES = 20_000;
+
+    /** Names that belong to other software, or that the sources spell differently. */
+    private static final Set<String> FOREIGN = Set.of("prometheus.yml", "SnapshotExecutorImpl", "RMQS");
+
+    private final List<String> problems = new ArrayList<>();
+
+    @Test
+    void linksResolve() {
+        for (String page : Repository.pages()) {
+            Markdown.relativeLinks(Repository.read(page))
+                    .filter(link -> !resolves(page, link))
+                    .forEach(link -> problems.add(page + ": " + link));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void pagesThatTheSourcesNameExist() {
+        for (String source : Repository.sources()) {
+            Repository.find("\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)", Repository.read(source))
+                    .filter(link -> !resolves("README.md", link))
+                    .forEach(link -> problems.add(source + ": " + link));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void classesSettingsFlagsAndPathsExist() {
+        Names names = new Names();
+        assertThat(List.of(
+                        "NoSuchClass", "Producer.noSuchMethod()", "no.such-setting", "--no-such-flag", "deploy/none"))
+                .noneMatch(names::exists);
+        for (String page : currentPages()) {
+            Markdown.codeSpans(Repository.read(page))
+                    .distinct()
+                    .filter(span -> !FOREIGN.contains(span) && !names.exists(span))
+                    .forEach(span -> problems.add(page + ": " + span));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void metricsExist() {
+        String reference = Repository.read("docs/reference/metrics.md");
+        for (String page : currentPages()) {
+            Repository.find("\\b(raftmq_\\w*[a-z])(?![\\w*])", Repository.read(page))
+                    .filter(metric -> !reference.contains("`" + metric + "`")
+                            && !reference.contains(
+                                    "`" + metric.replaceFirst("_(bucket|count|sum)$", "") + "` | histogram"))
+                    .forEach(metric -> problems.add(page + ": " + metric));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void commandsAndTheirFlagsExist() {
+        CliReference cli = new CliReference();
+        assertThat(List.of("topics", "topic make", "topic list --partitions 3"))
+                .noneMatch(line -> isCommand(cli, line));
+        for (String page : currentPages()) {
+            String text = Repository.read(page);
+            Stream.concat(
+                            Markdown.codeSpans(text),
+                            text.replace("\\\n", " ").lines().filter(line -> !line.contains("`")))
+                    .flatMap(code -> Repository.find("^\\s*(?:deploy/)?raftmq (.*)", code))
+                    .filter(line -> !isCommand(cli, line))
+                    .forEach(line -> problems.add(page + ": raftmq " + line));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void handWrittenPagesAreShort() {
+        assertThat(Repository.pages())
+                .filteredOn(page -> !page.startsWith("docs/reference/"))
+                .isNotEmpty()
+                .allSatisfy(page ->
+                        assertThat(Files.size(Repository.ROOT.resolve(page))).isLessThanOrEqualTo(MAX_PAGE_BYTES));
+    }
+
+    /** The changelog may name what has been removed. */
+    private static List<String> currentPages() {
+        return Repository.pages().stream()
+                .filter(page -> !page.equals("CHANGELOG.md"))
+                .toList();
+    }
+
+    private static boolean resolves(String page, String link) {
+        String[] parts = link.split("#", 2);
+        Path from = Repository.ROOT.resolve(page);
+        Path target = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]).normalize();
+        return Files.exists(target)
+                && (parts.length == 1
+                        || Markdown.anchors(Repository.read(target.toString())).contains(parts[1]));
+    }
+
+    /** Follows the verbs, which may be alternatives as in {@code list|describe}, and looks each flag up in the command reached. */
+    private static boolean isCommand(CliReference cli, String line) {
+        String own = line.replaceAll("'[^']*'|\"[^\"]*\"", "VALUE").replaceFirst("\\s([|#&;>]|2>).*", "");
+        List<CommandSpec> commands = List.of(cli.root());
+        boolean isValue = false;
+        for (String word : own.replaceAll("[\\[\\]]", "").split("\\s+", -1)) {
+            List<CommandSpec> reached = commands;
+            if (word.matches("--?[a-z].*")) {
+                for (String flag : word.split("=", 2)[0].split("\\|", -1)) {
+                    var option = reached.stream()
+                            .map(command -> command.findOption(flag))
+                            .filter(Objects::nonNull)
+                            .findFirst();
+                    if (option.isEmpty()) {
+                        return false;
+                    }
+                    isValue = option.get().arity().min() > 0 && !word.contains("=");
+                }
+            } else if (isValue) {
+                isValue = false;
+            } else if (word.matches("[a-z][a-z|-]*")
+                    && !cli.subcommands(reached.get(0)).isEmpty()) {
+                commands = Arrays.stream(word.split("\\|", -1))
+                        .map(cli.subcommands(reached.get(0))::get)
+                        .toList();
+                if (commands.contains(null)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+}
