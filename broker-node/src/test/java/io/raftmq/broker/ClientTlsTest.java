@@ -95,8 +95,8 @@ class ClientTlsTest {
                     "127.0.0.1:" + port,
                     TlsOptions.trustingTheSystem(),
                     FailureCode.TLS_FAILED,
-                    "not signed by an authority trusted here");
-            refused("localhost:" + port, trusting, FailureCode.TLS_FAILED, "for other names than it was called by");
+                    "not signed by a trusted CA");
+            refused("localhost:" + port, trusting, FailureCode.TLS_FAILED, "does not match its host name");
             try (RaftMqClient client = client("127.0.0.1:" + port, trusting)) {
                 assertThat(client.admin().describeCluster().nodes()).hasSize(1);
             }
@@ -108,7 +108,7 @@ class ClientTlsTest {
             assertThat(client.admin().describeCluster().nodes()).hasSize(1);
         }
         try (BrokerNode node = Nodes.start(Nodes.config(1, dir.resolve("plain"), Map.of()))) {
-            refused("127.0.0.1:" + node.clientPort(), trusting, FailureCode.TLS_FAILED, "speaks no TLS on this port");
+            refused("127.0.0.1:" + node.clientPort(), trusting, FailureCode.TLS_FAILED, "does not use TLS on this port");
         }
     }
 
@@ -120,12 +120,12 @@ class ClientTlsTest {
         TestAuthority elsewhere = new TestAuthority(dir.resolve("elsewhere"));
         try (BrokerNode node = Nodes.start(Nodes.config(1, dir.resolve("mutual"), settings))) {
             String address = "127.0.0.1:" + node.clientPort();
-            refused(address, trusting, FailureCode.TLS_FAILED, "demands a certificate of an authority it trusts");
+            refused(address, trusting, FailureCode.TLS_FAILED, "requires a certificate signed by a CA it trusts");
             refused(
                     address,
                     trusting.withCertificate(elsewhere.issue("stranger"), elsewhere.key("stranger")),
                     FailureCode.TLS_FAILED,
-                    "demands a certificate of an authority it trusts");
+                    "requires a certificate signed by a CA it trusts");
             TlsOptions known = trusting.withCertificate(authority.issue("shop"), authority.key("shop"));
             try (RaftMqClient client = client(address, known)) {
                 assertThat(client.admin().describeCluster().nodes()).hasSize(1);

@@ -58,7 +58,7 @@ class TlsFilesTest {
     @Test
     void whatOthersWouldNotBelieveIsNamed() throws Exception {
         use(new CertificateBuilder().addSanDnsName("node-1"));
-        assertThat(problems()).singleElement().asString().contains("for other names than it was called by");
+        assertThat(problems()).singleElement().asString().contains("does not match its host name");
 
         use(new CertificateBuilder()
                 .addSanIpAddress("127.0.0.1")
@@ -70,7 +70,7 @@ class TlsFilesTest {
         settings.put(
                 "client.tls.authority",
                 new TestAuthority(dir.resolve("elsewhere")).file().toString());
-        assertThat(problems()).singleElement().asString().contains("not signed by an authority trusted here");
+        assertThat(problems()).singleElement().asString().contains("not signed by a trusted CA");
     }
 
     private void use(CertificateBuilder terms) throws Exception {

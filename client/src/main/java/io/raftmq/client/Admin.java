@@ -248,12 +248,12 @@ public interface Admin {
      * @param bytesPerSecond 0 for the node's {@code scrub.rate}
      */
     default ScrubStatus startScrub(int nodeId, long bytesPerSecond) {
-        throw new UnsupportedOperationException("this Admin cannot scrub");
+        throw new UnsupportedOperationException("this Admin implementation does not support scrubbing");
     }
 
     /** The last pass that {@link #startScrub} began on a node; empty if there was none since the node started. */
     default Optional<ScrubStatus> scrubStatus(int nodeId) {
-        throw new UnsupportedOperationException("this Admin cannot scrub");
+        throw new UnsupportedOperationException("this Admin implementation does not support scrubbing");
     }
 
     /** Begins to move a partition to the given nodes; it goes on in the background. */

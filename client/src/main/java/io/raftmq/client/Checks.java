@@ -24,30 +24,30 @@ final class Checks {
     }
 
     private static IllegalArgumentException broken(String rule) {
-        return new IllegalArgumentException("this must hold: " + rule);
+        return new IllegalArgumentException(rule);
     }
 
     static void positive(Duration value, String name) {
         if (value.isNegative() || value.isZero()) {
-            throw broken(name + " is above zero, not " + value);
+            throw broken(name + " must be positive, not " + value);
         }
     }
 
     static void positive(long value, String name) {
         if (value <= 0) {
-            throw broken(name + " is above zero, not " + value);
+            throw broken(name + " must be positive, not " + value);
         }
     }
 
     static void between(long value, long least, long most, String name) {
         if (value < least || value > most) {
-            throw broken(name + " is " + least + " to " + most + ", not " + value);
+            throw broken(name + " must be " + least + " to " + most + ", not " + value);
         }
     }
 
     static void between(Duration value, Duration least, Duration most, String name) {
         if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-            throw broken(name + " is " + least + " to " + most + ", not " + value);
+            throw broken(name + " must be " + least + " to " + most + ", not " + value);
         }
     }
 
@@ -57,8 +57,7 @@ final class Checks {
             return;
         }
         if (!isName(value) || value.equals(".") || value.equals("..")) {
-            throw broken(what + " has 1 to 127 characters out of a-z A-Z 0-9 _ . % - and is not '.' or '..', unlike '"
-                    + shortened(value) + "'");
+            throw broken(what + " must have 1 to 127 characters from a-z A-Z 0-9 _ . % - and must not be '.' or '..': '" + shortened(value) + "'");
         }
         lastName = value;
     }
@@ -89,7 +88,7 @@ final class Checks {
 
     static void utf8AtMost(String value, int bytes, String name) {
         if (value.length() > bytes || value.getBytes(StandardCharsets.UTF_8).length > bytes) {
-            throw broken(name + " has at most " + bytes + " bytes");
+            throw broken(name + " must be at most " + bytes + " bytes");
         }
     }
 
@@ -97,7 +96,7 @@ final class Checks {
         int colon = text.lastIndexOf(':');
         boolean digits = colon > 0 && text.substring(colon + 1).matches("[0-9]{1,5}");
         if (!digits || Integer.parseInt(text.substring(colon + 1)) > 65_535) {
-            throw broken("'" + shortened(text) + "' is host:port");
+            throw broken("'" + shortened(text) + "' must have the form host:port");
         }
     }
 

@@ -12,7 +12,7 @@ public record ClaimKey(String topic, String group, String key) {
     public ClaimKey {
         Checks.name(topic, "topic");
         Checks.name(group, "group");
-        Checks.require(!key.isEmpty(), "key is not empty");
+        Checks.require(!key.isEmpty(), "key must not be empty");
         Checks.utf8AtMost(key, 1_024, "key");
     }
 }

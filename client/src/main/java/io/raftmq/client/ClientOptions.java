@@ -76,15 +76,15 @@ public record ClientOptions(
 
     public ClientOptions {
         bootstrap = List.copyOf(bootstrap);
-        Checks.require(!bootstrap.isEmpty(), "bootstrap names no node");
+        Checks.require(!bootstrap.isEmpty(), "bootstrap must name at least one node");
         bootstrap.forEach(Checks::hostAndPort);
-        Checks.require(!clientId.isEmpty() && clientId.length() <= 255, "clientId has 1 to 255 characters");
+        Checks.require(!clientId.isEmpty() && clientId.length() <= 255, "clientId must have 1 to 255 characters");
         Checks.positive(connectTimeout, "connectTimeout");
         Checks.positive(requestTimeout, "requestTimeout");
         Checks.positive(adminTimeout, "adminTimeout");
         Checks.positive(heartbeatInterval, "heartbeatInterval");
         Checks.require(
-                silenceTimeout.compareTo(heartbeatInterval) > 0, "silenceTimeout is longer than heartbeatInterval");
+                silenceTimeout.compareTo(heartbeatInterval) > 0, "silenceTimeout must be longer than heartbeatInterval");
         Checks.positive(metadataMaxAge, "metadataMaxAge");
         Checks.positive(maxInFlightRequests, "maxInFlightRequests");
         Checks.positive(callbackThreads, "callbackThreads");

@@ -26,7 +26,7 @@ public record ConsumeResult(Outcome outcome, @Nullable Duration delay) {
 
     public ConsumeResult {
         if (delay != null) {
-            Checks.require(outcome == Outcome.RETRY, "only a message that comes again rests");
+            Checks.require(outcome == Outcome.RETRY, "a delay is allowed only with the RETRY outcome");
             Checks.between(delay, Duration.ZERO, Duration.ofHours(12), "delay");
         }
     }

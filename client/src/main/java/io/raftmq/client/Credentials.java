@@ -11,10 +11,10 @@ public final class Credentials {
     public Credentials(String user, char[] password) {
         Checks.require(
                 user.matches("[a-zA-Z0-9_.@%-]{1,127}"),
-                "a user's name has 1 to 127 characters out of a-z A-Z 0-9 _ . @ -");
+                "a user name must have 1 to 127 characters from a-z A-Z 0-9 _ . @ -");
         Checks.require(
                 password.length > 0 && password.length <= MAX_PASSWORD,
-                "a password has 1 to " + MAX_PASSWORD + " characters");
+                "a password must have 1 to " + MAX_PASSWORD + " characters");
         this.user = user;
         this.password = password.clone();
     }

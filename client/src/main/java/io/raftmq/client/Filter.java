@@ -17,7 +17,7 @@ public record Filter(String text) {
     public Filter {
         Checks.require(
                 text.length() <= FilterSyntax.MAX_CHARS,
-                "a filter has at most " + FilterSyntax.MAX_CHARS + " characters");
+                "a filter must have at most " + FilterSyntax.MAX_CHARS + " characters");
     }
 
     /** Every message. */
@@ -31,7 +31,7 @@ public record Filter(String text) {
      * @throws IllegalArgumentException if a tag is empty or {@code *}, contains {@code ||} or begins with {@code sql:}
      */
     public static Filter tags(String... tags) {
-        Checks.require(tags.length > 0, "a filter by tags names one");
+        Checks.require(tags.length > 0, "a tag filter must name at least one tag");
         for (String tag : tags) {
             String bare = tag.strip();
             Checks.require(
@@ -40,7 +40,7 @@ public record Filter(String text) {
                             && !bare.contains("||")
                             && !bare.regionMatches(
                                     true, 0, FilterSyntax.SQL_PREFIX, 0, FilterSyntax.SQL_PREFIX.length()),
-                    "a tag in a filter is not empty or *, does not contain || and does not begin with sql:");
+                    "a tag in a filter must not be empty or *, contain || or begin with sql:");
         }
         return new Filter(String.join(" || ", tags));
     }

@@ -55,14 +55,14 @@ public final class Message {
         partition = builder.partition;
         flag = builder.flag;
         uniqueId = builder.uniqueId;
-        Checks.require(keys.size() <= MAX_KEYS, "a message has at most " + MAX_KEYS + " keys");
+        Checks.require(keys.size() <= MAX_KEYS, "a message must have at most " + MAX_KEYS + " keys");
         priority = builder.priority;
         deliverAt = builder.deliverAt;
         delayLevel = builder.delayLevel;
         timeToLive = builder.timeToLive;
         Checks.require(
                 priority == 0 || messageGroup == null,
-                "a message has a priority or a message group, not both: a group's messages keep their order");
+                "a message cannot have both a priority and a message group: a group's messages keep their" + " order");
         if (timeToLive != null) {
             Checks.between(timeToLive, Duration.ofMillis(1), LONGEST_LIFE, "timeToLive");
         }
@@ -266,7 +266,7 @@ public final class Message {
          * not begin: it fails with DEDUPE_KEY_TAKEN. At most 1,024 bytes.
          */
         public Builder dedupeKey(String value) {
-            Checks.require(!value.isEmpty(), "dedupeKey is not empty");
+            Checks.require(!value.isEmpty(), "dedupeKey must not be empty");
             Checks.utf8AtMost(value, 1_024, "dedupeKey");
             return property(DEDUPE_KEY, value);
         }

@@ -25,10 +25,10 @@ public record MessageQuery(
     public MessageQuery {
         Checks.name(topic, "topic");
         Checks.between(partition, -1, 9_999, "partition");
-        Checks.require(key == null || uniqueId == null, "a key or a unique id, not both");
+        Checks.require(key == null || uniqueId == null, "specify a key or a unique id, not both");
         Checks.require(
                 (key == null && uniqueId == null) || filter.equals(Filter.all()),
-                "a filter goes with times, not with a key or a unique id");
+                "a filter can be combined with a time range, but not with a key or a unique id");
     }
 
     /** Messages with a key. */

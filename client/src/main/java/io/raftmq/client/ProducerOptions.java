@@ -55,11 +55,11 @@ public record ProducerOptions(
         interceptors = List.copyOf(interceptors);
         Checks.utf8AtMost(producerGroup, 127, "producerGroup");
         Checks.positive(deliveryTimeout, "deliveryTimeout");
-        Checks.require(!maxBlock.isNegative(), "maxBlock is not negative");
+        Checks.require(!maxBlock.isNegative(), "maxBlock must not be negative");
         Checks.positive(bufferMessages, "bufferMessages");
         Checks.between(maxBatchBytes, 1_024, 4 << 20, "maxBatchBytes");
         Checks.between(maxMessageBytes, 1, 32 << 20, "maxMessageBytes");
-        Checks.require(bufferBytes >= maxMessageBytes, "bufferBytes has room for one message of maxMessageBytes");
+        Checks.require(bufferBytes >= maxMessageBytes, "bufferBytes must be at least maxMessageBytes");
         Checks.between(maxInFlight, 1, 5, "maxInFlight");
         Checks.utf8AtMost(bornHost, 255, "bornHost");
     }

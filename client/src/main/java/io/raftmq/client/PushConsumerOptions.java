@@ -122,10 +122,10 @@ public record PushConsumerOptions(
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
         subscriptions = Map.copyOf(subscriptions);
-        Checks.require(!subscriptions.isEmpty(), "a topic is subscribed to");
+        Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
         Checks.require(
-                (mode == PushMode.BROADCAST) == (member != null), "a member id is given exactly in broadcast mode");
+                (mode == PushMode.BROADCAST) == (member != null), "a member id is required in broadcast mode and not allowed in other modes");
         Checks.between(attempts, 1, 1_000_000, "attempts");
         Checks.between(threads, 1, 10_000, "threads");
         if (lease != null) {
@@ -139,7 +139,7 @@ public record PushConsumerOptions(
         Checks.between(batchWait, Duration.ZERO, Duration.ofSeconds(10), "batchWait");
         Checks.between(maxProcessing, Duration.ofSeconds(1), Duration.ofDays(7), "maxProcessing");
         Checks.between(closeTimeout, Duration.ZERO, Duration.ofDays(7), "closeTimeout");
-        Checks.require(revision >= 0, "the revision is not negative");
+        Checks.require(revision >= 0, "the revision must not be negative");
         Checks.between(ackDelay, Duration.ofMillis(1), Duration.ofSeconds(10), "ackDelay");
         Checks.between(messageGroupRun, 1, 1_000, "messageGroupRun");
     }

@@ -28,9 +28,9 @@ public record Quota(
     }
 
     public Quota {
-        Checks.require(!name.isEmpty(), "a quota has a name");
+        Checks.require(!name.isEmpty(), "a quota name must not be empty");
         Checks.require(
                 sendMessages >= 0 && sendBytes >= 0 && receiveMessages >= 0 && receiveBytes >= 0,
-                "no limit is below zero");
+                "quota limits must not be negative");
     }
 }

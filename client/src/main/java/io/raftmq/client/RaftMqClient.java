@@ -29,7 +29,7 @@ public interface RaftMqClient extends AutoCloseable {
         return ServiceLoader.load(ClientProvider.class, ClientProvider.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "the client's jar is incomplete: META-INF/services names no " + ClientProvider.class.getName()))
+                        "the client jar is incomplete: META-INF/services lists no " + ClientProvider.class.getName()))
                 .connect(options);
     }
 

@@ -47,8 +47,8 @@ public sealed interface RetryPolicy {
     record Exponential(Duration initial, double multiplier, Duration max) implements RetryPolicy {
         public Exponential {
             Checks.between(initial, Duration.ofMillis(1), Duration.ofDays(7), "the initial delay");
-            Checks.between(max, initial, Duration.ofDays(7), "the longest delay");
-            Checks.require(multiplier >= 1 && multiplier <= 100, "the multiplier is 1 to 100, not " + multiplier);
+            Checks.between(max, initial, Duration.ofDays(7), "the maximum delay");
+            Checks.require(multiplier >= 1 && multiplier <= 100, "the multiplier must be 1 to 100, not " + multiplier);
         }
     }
 }

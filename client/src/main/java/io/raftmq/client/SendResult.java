@@ -12,7 +12,7 @@ public record SendResult(
         @Nullable SendReceipt receipt, @Nullable RaftMqException failure) {
     public SendResult {
         if ((receipt == null) == (failure == null)) {
-            throw new IllegalArgumentException("a send ended one way or the other");
+            throw new IllegalArgumentException("a send result must have either a receipt or a failure");
         }
     }
 

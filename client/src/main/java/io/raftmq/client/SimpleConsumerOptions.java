@@ -41,9 +41,9 @@ public record SimpleConsumerOptions(
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
         subscriptions = Map.copyOf(subscriptions);
-        Checks.require(!subscriptions.isEmpty(), "a topic is subscribed to");
+        Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
-        Checks.require(revision >= 0, "the revision is not negative");
+        Checks.require(revision >= 0, "the revision must not be negative");
     }
 
     public static Builder builder(String group) {

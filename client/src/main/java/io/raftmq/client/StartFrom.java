@@ -18,7 +18,7 @@ public record StartFrom(Kind kind, @Nullable Instant time) {
     }
 
     public StartFrom {
-        Checks.require((kind == Kind.TIME) == (time != null), "a time is given exactly when starting from a time");
+        Checks.require((kind == Kind.TIME) == (time != null), "a time is required when starting from a time and not allowed otherwise");
     }
 
     /** The oldest retained message. */

@@ -47,11 +47,11 @@ public record StreamConsumerOptions(
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
         subscriptions = Map.copyOf(subscriptions);
-        Checks.require(!subscriptions.isEmpty(), "a topic is subscribed to");
+        Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
         Checks.require(
-                (mode == StreamMode.BROADCAST) == (member != null), "a member id is given exactly in broadcast mode");
-        Checks.require(revision >= 0, "the revision is not negative");
+                (mode == StreamMode.BROADCAST) == (member != null), "a member id is required in broadcast mode and not allowed in other modes");
+        Checks.require(revision >= 0, "the revision must not be negative");
         Checks.between(autoCommit, Duration.ZERO, Duration.ofHours(1), "autoCommit");
         Checks.between(maxPollInterval, Duration.ofSeconds(1), Duration.ofDays(7), "maxPollInterval");
         Checks.positive(maxPollMessages, "maxPollMessages");

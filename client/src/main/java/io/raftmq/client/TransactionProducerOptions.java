@@ -34,7 +34,7 @@ public record TransactionProducerOptions(
     public TransactionProducerOptions {
         Checks.name(group, "group");
         topics = Set.copyOf(topics);
-        Checks.require(!topics.isEmpty(), "a topic is named");
+        Checks.require(!topics.isEmpty(), "specify at least one topic");
         topics.forEach(topic -> Checks.name(topic, "topic"));
         Checks.between(timeout, LEAST, MOST_TIMEOUT, "timeout");
         Checks.between(firstCheck, LEAST, timeout, "firstCheck");

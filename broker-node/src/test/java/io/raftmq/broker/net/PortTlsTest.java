@@ -64,7 +64,7 @@ class PortTlsTest {
     @Test
     void aNodeOfAnotherAuthorityIsNotBelieved() throws Exception {
         assertThatThrownBy(() -> ping(tls("require", cluster), listen(tls("require", elsewhere))))
-                .hasMessageContaining("not signed by an authority trusted here");
+                .hasMessageContaining("not signed by a trusted CA");
     }
 
     @Test

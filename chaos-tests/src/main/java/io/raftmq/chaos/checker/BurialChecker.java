@@ -111,7 +111,7 @@ public final class BurialChecker {
                     stamp + ", delivered " + deliveries.getOrDefault(stamp, 0)
                             + " times, is neither done nor a dead letter");
         } else if (rejected.contains(stamp) && !buried.contains(stamp)) {
-            findings.add(Kind.LOST, stamp, stamp + " was rejected and is no dead letter");
+            findings.add(Kind.LOST, stamp, stamp + " was rejected but is not a dead letter");
         }
     }
 }

@@ -61,7 +61,7 @@ public final class DecisionChecker {
     private void read(Read e, int drainReader) {
         offsets.seen(e.stamp(), e.partition(), e.offset());
         if (!decisions.containsKey(e.stamp())) {
-            findings.add(Kind.ABORTED_READ, e.stamp(), e.stamp() + " was seen and is not decided");
+            findings.add(Kind.ABORTED_READ, e.stamp(), e.stamp() + " was delivered but its transaction is undecided");
         }
         if (e.reader() == drainReader) {
             queue.stored(e.stamp(), e.partition(), e.offset());

@@ -90,7 +90,7 @@ public final class HolderChecker {
         } else if (event instanceof Lost e) {
             Hold hold = key.holds.get(e.token());
             if (hold != null && e.nanos() <= hold.until - slack) {
-                report(Kind.LOST, e, "was told that it holds nothing, although it held until " + hold.until + " ns");
+                report(Kind.LOST, e, "was reported as not held, although it was held until " + hold.until + " ns");
             }
         } else if (event instanceof Looked e && key.doneAt < e.invoked() && !e.succeeded()) {
             report(Kind.LOST, e, "is not known as done, although it was done at " + key.doneAt + " ns");
@@ -116,7 +116,7 @@ public final class HolderChecker {
     private void accepted(ClaimEvent e, long invoked, Key key) {
         for (Granted later : key.grants) {
             if (later.token() > e.token() && later.nanos() < invoked) {
-                report(Kind.STALE_TOKEN, e, "counted although " + later.token() + " had been granted");
+                report(Kind.STALE_TOKEN, e, "was accepted although " + later.token() + " had been granted");
             }
         }
     }

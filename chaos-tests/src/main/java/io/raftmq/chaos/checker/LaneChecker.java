@@ -59,7 +59,7 @@ public final class LaneChecker {
         }
         lane.atWork.values().removeIf(heldUntil -> heldUntil < e.nanos());
         if (!lane.atWork.isEmpty()) {
-            report(e, "while " + lane.atWork.keySet() + " is at work");
+            report(e, "while " + lane.atWork.keySet() + " is being processed");
         }
         lane.atWork.put(e.stamp(), e.heldUntil());
         if (lane.begun) {

@@ -34,7 +34,7 @@ public final class ReadOrderChecker {
         if (offset <= before) {
             findings.add(
                     Kind.NON_MONOTONIC_READ,
-                    "reader " + reader + " was given " + partition + "/" + offset + " after " + before);
+                    "reader " + reader + " received " + partition + "/" + offset + " after " + before);
         } else if (offset > before + 1 && jumps.size() < MAX_JUMPS) {
             jumps.add(new Jump(reader, partition, before, offset));
         }

@@ -65,7 +65,7 @@ final class RegisterOrder {
     private void reach(State state) {
         if (seen.add(state)) {
             if (seen.size() > MOST_STATES) {
-                throw new IllegalStateException("too many operations at once on one register to judge them");
+                throw new IllegalStateException("too many concurrent operations on one register to check");
             }
             open.push(state);
         }
@@ -123,8 +123,6 @@ final class RegisterOrder {
                 next.add(answered.get(i));
             }
         }
-        return "of " + answered.size() + " answers " + furthest.behind.cardinality()
-                + " have an order, in which it holds version " + furthest.version
-                + " then; none of these can be the next: " + next;
+        return "of " + answered.size() + " responses, " + furthest.behind.cardinality() + " can be linearized, ending at version " + furthest.version + "; none of these can be next: " + next;
     }
 }

@@ -53,17 +53,16 @@ public final class SharedGroupChecker {
         offsets.seen(e.stamp(), e.partition(), e.offset());
         Send send = sends.get(e.stamp());
         if (send == null) {
-            findings.add(Kind.UNEXPECTED, e.stamp(), e.stamp() + " was delivered and never sent");
+            findings.add(Kind.UNEXPECTED, e.stamp(), e.stamp() + " was delivered but never sent");
         } else if (send.outcome() == Outcome.REFUSED) {
-            findings.add(Kind.ABORTED_READ, e.stamp(), e.stamp() + " was delivered and had been refused");
+            findings.add(Kind.ABORTED_READ, e.stamp(), e.stamp() + " was delivered although its send was rejected");
         }
         Long acked = ackedAt.get(e.stamp());
         if (acked != null && acked < e.asked()) {
             findings.add(
                     Kind.REDELIVERED,
                     e.stamp(),
-                    e.stamp() + ", attempt " + e.attempt() + ", was asked for at " + e.asked()
-                            + " ns, and its ack had been answered at " + acked + " ns");
+                    e.stamp() + ", attempt " + e.attempt() + ", was requested at " + e.asked() + " ns, but its ack had been confirmed at " + acked + " ns");
         }
     }
 
@@ -73,7 +72,7 @@ public final class SharedGroupChecker {
                 .forEach(send -> {
                     offsets.seen(send.stamp(), send.partition(), send.offset());
                     if (!delivered.contains(send.stamp())) {
-                        findings.add(Kind.LOST, send.stamp(), send.stamp() + " was acknowledged and never delivered");
+                        findings.add(Kind.LOST, send.stamp(), send.stamp() + " was acknowledged but never delivered");
                     }
                 });
         findings.addAll(offsets.findings());

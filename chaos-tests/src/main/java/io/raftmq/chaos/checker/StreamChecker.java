@@ -61,9 +61,7 @@ public final class StreamChecker {
             findings.add(
                     Kind.OFFSET_WENT_BACK,
                     e.stamp(),
-                    "member " + e.member() + " began at " + e.partition() + "/" + e.offset() + ", asked at "
-                            + e.asked() + " ns; " + known.getValue() + " had been committed at " + known.getKey()
-                            + " ns");
+                    "member " + e.member() + " started at " + e.partition() + "/" + e.offset() + ", requested at " + e.asked() + " ns; " + known.getValue() + " had been committed at " + known.getKey() + " ns");
         }
     }
 
@@ -75,7 +73,7 @@ public final class StreamChecker {
         Sends.of(history).stream()
                 .filter(send -> send.outcome() == Outcome.ACKNOWLEDGED && !polled.contains(send.stamp()))
                 .forEach(send -> findings.add(
-                        Kind.LOST, send.stamp(), send.stamp() + " was acknowledged and no owner was given it"));
+                        Kind.LOST, send.stamp(), send.stamp() + " was acknowledged but never delivered to an owner"));
         findings.addAll(offsets.findings());
         return findings;
     }

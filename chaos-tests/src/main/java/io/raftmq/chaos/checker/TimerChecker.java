@@ -77,7 +77,7 @@ public final class TimerChecker {
     private void fired(Fired e, long slackMillis) {
         Long time = due.get(e.stamp());
         if (time != null && e.unixMillis() + slackMillis < time) {
-            findings.add(Kind.EARLY, e.stamp(), e.stamp() + " came " + (time - e.unixMillis()) + " ms before its time");
+            findings.add(Kind.EARLY, e.stamp(), e.stamp() + " was delivered " + (time - e.unixMillis()) + " ms early");
         }
     }
 

@@ -50,7 +50,7 @@ public final class TotalQueueChecker {
         if ((before & ATTEMPTED) == 0) {
             findings.add(Kind.UNEXPECTED, stamp, stamp + " at " + partition + "/" + offset + " was never sent");
         } else if ((before & REFUSED) != 0) {
-            findings.add(Kind.ABORTED_READ, stamp, stamp + " at " + partition + "/" + offset + " had been refused");
+            findings.add(Kind.ABORTED_READ, stamp, stamp + " at " + partition + "/" + offset + " had been rejected");
         }
     }
 
@@ -71,7 +71,7 @@ public final class TotalQueueChecker {
                 Stamp stamp = new Stamp(sender, sequence);
                 long known = flagsOf(stamp);
                 if ((known & ACKNOWLEDGED) != 0 && (known & STORED) == 0) {
-                    findings.add(Kind.LOST, stamp, stamp + " was acknowledged and is not there");
+                    findings.add(Kind.LOST, stamp, stamp + " was acknowledged but is missing");
                 }
             }
         });

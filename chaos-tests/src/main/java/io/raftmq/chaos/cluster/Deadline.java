@@ -21,7 +21,7 @@ public final class Deadline {
         long end = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new ClusterException("not within " + limit.toMillis() + " ms: " + orElse.get());
+                throw new ClusterException("timed out after " + limit.toMillis() + " ms waiting for: " + orElse.get());
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new ClusterException("interrupted while waiting: " + orElse.get());

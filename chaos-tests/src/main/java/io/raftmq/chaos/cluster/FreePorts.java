@@ -26,7 +26,7 @@ public final class FreePorts {
                 return base;
             }
         }
-        throw new ClusterException("no " + SPAN + " free ports in a row between " + LOWEST + " and " + HIGHEST);
+        throw new ClusterException("no " + SPAN + " consecutive free ports between " + LOWEST + " and " + HIGHEST);
     }
 
     private static boolean allFree(int base) {

@@ -156,8 +156,7 @@ public final class ProcessCluster implements Cluster {
                 READY,
                 () -> {
                     if (!process(node).alive() && !begunAnew(node)) {
-                        throw new ClusterException("node " + node + " has ended; its log:\n"
-                                + process(node).logTail());
+                        throw new ClusterException("node " + node + " has exited; its log:\n" + process(node).logTail());
                     }
                     return Health.ready(layout.node(node));
                 },
@@ -229,7 +228,7 @@ public final class ProcessCluster implements Cluster {
     public void wipe(int node) {
         BrokerProcess running = processes.get(node);
         if (running != null && running.alive()) {
-            throw new ClusterException("node " + node + " runs; kill it before its data is deleted");
+            throw new ClusterException("node " + node + " is running; kill it before deleting its data");
         }
         FileTree.delete(layout.node(node).data());
     }
@@ -273,7 +272,7 @@ public final class ProcessCluster implements Cluster {
             }
         }
         if (!failures.isEmpty()) {
-            throw new ClusterException("cannot give up " + failures.size() + " disks", failures.get(0));
+            throw new ClusterException("cannot release " + failures.size() + " disks", failures.get(0));
         }
     }
 

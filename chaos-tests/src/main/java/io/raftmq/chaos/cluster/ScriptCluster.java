@@ -78,9 +78,9 @@ public final class ScriptCluster implements Cluster {
             long pid = Long.parseLong(Files.readString(where.pidFile()).strip());
             return ProcessHandle.of(pid)
                     .filter(process -> runs(process, where))
-                    .orElseThrow(() -> new ClusterException("node " + node + " does not run"));
+                    .orElseThrow(() -> new ClusterException("node " + node + " is not running"));
         } catch (IOException | NumberFormatException e) {
-            throw new ClusterException("node " + node + " does not run", e);
+            throw new ClusterException("node " + node + " is not running", e);
         }
     }
 
@@ -110,7 +110,7 @@ public final class ScriptCluster implements Cluster {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int exit = process.waitFor();
             if (exit != 0) {
-                throw new ClusterException(String.join(" ", command) + " ended with " + exit + ":\n" + output);
+                throw new ClusterException(String.join(" ", command) + " exited with status " + exit + ":\n" + output);
             }
         } catch (IOException e) {
             throw new ClusterException("cannot run " + script, e);

@@ -24,24 +24,24 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, sends to them without a pause, and takes leaders away, one after the other. Of each it is",
-            "measured how long its partitions acknowledged nothing."
+            "Starts three nodes, sends continuously, and fails one leader at a time. For each failure" + " it measures",
+            "how long the leader's partitions acknowledge nothing."
         },
         footer = {"", "The last line is: samples=N killed_p99_ms=M frozen_p99_ms=M ... deaf_p99_ms=M partitions=P"})
 public final class Failover implements Callable<Integer> {
     private static final int NODES = 3;
 
-    @Option(names = "--samples", paramLabel = "N", description = "Of each kind; default 20")
+    @Option(names = "--samples", paramLabel = "N", description = "Samples per failure kind; default 20")
     private int samples = 20;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Messages a second; default 1000")
+    @Option(names = "--rate", paramLabel = "N", description = "Send rate in msg/s; default 1000")
     private int rate = 1_000;
 
     @Option(
             names = "--partitions",
             paramLabel = "N",
             description = {
-                "Of the topic that is sent to; default 3. Each has its turn every N/rate seconds, which a gap cannot be shorter",
+                "Partition count; default 3. Each partition gets a message every N/rate seconds, the" + " shortest measurable gap",
                 "than"
             })
     private int partitions = 3;
@@ -51,7 +51,7 @@ public final class Failover implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             description =
-                    "killed, frozen, isolated, mute (its peers do not hear it), deaf (it does not hear them); default: all")
+                    "killed, frozen, isolated, mute (outbound traffic to peers is blocked), deaf (inbound is" + " blocked); default: all")
     private List<String> losses =
             Arrays.stream(LeaderLoss.values()).map(LeaderLoss::text).toList();
 
@@ -71,7 +71,7 @@ public final class Failover implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (samples < 1 || rate < 1 || partitions < 1) {
-            throw new IllegalArgumentException("--samples, --rate and --partitions are at least 1");
+            throw new IllegalArgumentException("--samples, --rate and --partitions must be at least 1");
         }
         boolean networked = Network.available();
         List<LeaderLoss> kinds = losses.stream()

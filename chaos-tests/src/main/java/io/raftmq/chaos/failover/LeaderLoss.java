@@ -77,7 +77,6 @@ public enum LeaderLoss {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("a leader cannot be '" + text + "' here, but "
-                        + Arrays.stream(values()).map(LeaderLoss::text).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown leader failure '" + text + "'; use one of " + Arrays.stream(values()).map(LeaderLoss::text).toList()));
     }
 }

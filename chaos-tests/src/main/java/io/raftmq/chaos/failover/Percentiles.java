@@ -15,6 +15,6 @@ record Percentiles(List<Long> sorted) {
 
     @Override
     public String toString() {
-        return sorted.size() + " samples, p50 " + of(0.5) + " ms, p99 " + of(0.99) + " ms, longest " + of(1) + " ms";
+        return sorted.size() + " samples, p50 " + of(0.5) + " ms, p99 " + of(0.99) + " ms, max " + of(1) + " ms";
     }
 }

@@ -61,7 +61,7 @@ final class Sampler implements AutoCloseable {
             cluster.awaitReady(node);
         }
         Deadline.await(BACK, () -> Topics.hasLeaders(client, topic), () -> "a leader for each partition");
-        awaitAcks(all, System.nanoTime(), "everything came back");
+        awaitAcks(all, System.nanoTime(), "recovery");
     }
 
     private void awaitAcks(Set<Integer> partitions, long since, String after) {

@@ -104,7 +104,7 @@ public final class History {
     private synchronized void append(LongFunction<Event> event) {
         if (events.size() >= maxEvents) {
             throw new IllegalStateException(
-                    "the history is full at " + maxEvents + " events; give the run a higher bound");
+                    "the history is full at " + maxEvents + " events; raise the limit for this run");
         }
         events.add(event.apply(clock.getAsLong() - epoch));
     }

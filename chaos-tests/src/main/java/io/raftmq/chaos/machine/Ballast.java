@@ -50,7 +50,7 @@ public final class Ballast {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            throw new MachineException("cannot ask for the free space of " + directory, e);
+            throw new MachineException("cannot read the free space of " + directory, e);
         }
     }
 

@@ -37,7 +37,7 @@ public enum Damage {
         String strike(FileChannel file, long written, Random random) throws IOException {
             long at = random.nextLong(written);
             file.truncate(at);
-            return "cut off at byte " + at;
+            return "truncated at byte " + at;
         }
     };
 
@@ -49,7 +49,7 @@ public enum Damage {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return strike(file, Math.max(1, written(file)), random);
         } catch (IOException e) {
-            throw new MachineException("cannot damage " + path, e);
+            throw new MachineException("cannot corrupt " + path, e);
         }
     }
 

@@ -43,14 +43,14 @@ public final class DiskProbe {
             try (NodeDisk disk = NodeDisk.create(kind, image, mountPoint)) {
                 disk.powerOff();
                 if (!disk.powerOn()) {
-                    return Optional.of("a power cut of " + kind + " takes nothing away");
+                    return Optional.of("a simulated power cut on " + kind + " loses no data");
                 }
                 disk.freeze();
                 disk.thaw();
             }
             return Optional.empty();
         } catch (MachineException e) {
-            return Optional.of("disks of one's own take root and loop devices: " + e.getMessage());
+            return Optional.of("per-node disks require root and loop devices: " + e.getMessage());
         } catch (IOException e) {
             return Optional.of(e.toString());
         } finally {

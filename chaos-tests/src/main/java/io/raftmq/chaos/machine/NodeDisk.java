@@ -43,14 +43,14 @@ public final class NodeDisk implements AutoCloseable {
     /** Makes an image and mounts it over the directory, which is made if need be and must be empty. */
     public static NodeDisk create(FileSystem kind, Path image, Path mountPoint) {
         PowerSwitch power =
-                PowerSwitch.find().orElseThrow(() -> new MachineException("a power cut takes python3 or perl"));
+                PowerSwitch.find().orElseThrow(() -> new MachineException("a simulated power cut requires python3 or perl"));
         try {
             Files.createDirectories(mountPoint);
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
                 file.setLength(BYTES);
             }
         } catch (IOException e) {
-            throw new MachineException("cannot make " + image, e);
+            throw new MachineException("cannot create " + image, e);
         }
         NodeDisk disk = new NodeDisk(kind, image, mountPoint, power);
         kind.make(image);
@@ -186,7 +186,7 @@ public final class NodeDisk implements AutoCloseable {
 
     private void mount() {
         if (closed) {
-            throw new MachineException(mountPoint + " is being given up");
+            throw new MachineException(mountPoint + " is being released");
         }
         Tool.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
         mounted = true;

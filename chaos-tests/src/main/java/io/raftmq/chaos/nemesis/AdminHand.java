@@ -26,7 +26,7 @@ final class AdminHand implements Hand {
 
     @Override
     public Evidence end(Strike strike) {
-        return Evidence.of(true, "nothing to take back");
+        return Evidence.of(true, "nothing to undo");
     }
 
     private Evidence transfer() {

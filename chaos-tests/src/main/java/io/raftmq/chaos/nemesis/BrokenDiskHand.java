@@ -34,12 +34,11 @@ final class BrokenDiskHand implements Hand {
         Deadline.await(
                 ENDED,
                 () -> !cluster.process(node).alive(),
-                () -> "node " + node + " ended although its disk fails; its log:\n"
-                        + cluster.process(node).logTail());
+                () -> "node " + node + " to exit after its disk failed; its log:\n" + cluster.process(node).logTail());
         long millis = (System.nanoTime() - since) / 1_000_000;
         cluster.disk(node).powerOn();
         cluster.launch(node);
         cluster.awaitReady(node);
-        return Evidence.of(true, "the node ended, " + millis + " ms after it was looked for");
+        return Evidence.of(true, "the node exited within " + millis + " ms");
     }
 }

@@ -66,7 +66,7 @@ public record Capabilities(List<FaultKind> possible, Map<String, List<FaultKind>
         return switch (means) {
             case PROCESSES -> Optional.empty();
             case NETWORK ->
-                Network.available() ? Optional.empty() : Optional.of("this system lets no test spoil its network");
+                Network.available() ? Optional.empty() : Optional.of("this system does not allow network fault injection");
             case DISKS -> DiskProbe.missing(directory);
             case THROTTLE -> Throttle.missing().or(() -> DiskProbe.missing(directory));
             case CLOCKS ->

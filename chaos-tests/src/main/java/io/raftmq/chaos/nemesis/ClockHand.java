@@ -34,11 +34,11 @@ final class ClockHand implements Hand {
             case 1 -> {
                 // At once: the clock jumps somewhere in the middle of it.
                 Map<?, ?> asked = operator.handOver();
-                yield shows(node, ahead).and(Evidence.of(true, asked.size() + " leaders handed over"));
+                yield shows(node, ahead).and(Evidence.of(true, asked.size() + " leaders transferred leadership"));
             }
             default -> {
                 cluster.restart(node);
-                yield shows(node, ahead).and(Evidence.of(true, "restarted under it"));
+                yield shows(node, ahead).and(Evidence.of(true, "restarted with the clock offset"));
             }
         };
     }

@@ -72,10 +72,10 @@ final class DamageHand implements Hand {
                     NodeStatus status = status(node);
                     return status.ready() && status.quarantined().isEmpty();
                 },
-                () -> "node " + node + " mended; in quarantine: " + status(node).quarantined());
+                () -> "node " + node + " repaired; in quarantine: " + status(node).quarantined());
         awaitLeading(node);
         return Evidence.of(
-                true, up ? quarantined + " replicas were found damaged" : "it did not start and was begun anew");
+                true, up ? quarantined + " replicas were found corrupt" : "it did not start and was rebuilt");
     }
 
     /** Whether it stays up until it serves, or at least knows what it misses. */
@@ -88,8 +88,7 @@ final class DamageHand implements Hand {
                             || status(node).ready();
                     return up[0] || !cluster.process(node).alive();
                 },
-                () -> "node " + node + " up or ended; its log:\n"
-                        + cluster.process(node).logTail());
+                () -> "node " + node + " up or exited; its log:\n" + cluster.process(node).logTail());
         return up[0];
     }
 

@@ -127,7 +127,6 @@ public enum FaultKind {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no fault is called '" + text + "'; there are "
-                        + Arrays.stream(values()).map(FaultKind::text).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + text + "'; use one of " + Arrays.stream(values()).map(FaultKind::text).toList()));
     }
 }

@@ -28,7 +28,7 @@ final class FaultLog {
         List<Blow> blows = new ArrayList<>();
         for (Entry entry : entries) {
             if (entry.ended < 0) {
-                entry.prove(false, "it did not come to its end").end();
+                entry.prove(false, "it did not complete").end();
             }
             Duration held = Duration.ofNanos(entry.ended - entry.began);
             Strike strike = new Strike(entry.number, entry.kind, entry.nodes, Duration.ZERO, held, salt);

@@ -46,6 +46,6 @@ final class FullDiskHand implements Hand {
         cluster.awaitReady(node);
         return Evidence.of(
                 cluster.process(node).pid() == pid,
-                "the node ran on, ready " + (System.nanoTime() - freed) / 1_000_000 + " ms after there was space");
+                "the node kept running, ready " + (System.nanoTime() - freed) / 1_000_000 + " ms after space was freed");
     }
 }

@@ -68,7 +68,7 @@ public final class Nemesis {
     private Hand handFor(FaultKind kind) {
         Hand hand = hands.get(kind);
         if (hand == null) {
-            throw new IllegalArgumentException(kind.text() + " takes more than this cluster has");
+            throw new IllegalArgumentException(kind.text() + " is not supported by this cluster");
         }
         return hand;
     }

@@ -37,7 +37,7 @@ final class NetworkHand implements Hand {
             }
             case BRIDGE -> links.part(node, strike.nodes().get(1));
             case SLOW -> peers.forEach(peer -> links.slow(node, peer, DELAY_MILLIS, LOSS_PERCENT));
-            default -> throw new IllegalArgumentException(strike.kind() + " is none of the network's");
+            default -> throw new IllegalArgumentException(strike.kind() + " is not a network fault");
         }
         return Evidence.of(true, "node " + node);
     }
@@ -53,6 +53,6 @@ final class NetworkHand implements Hand {
         }
         return Evidence.of(
                 spoiled > 0,
-                spoiled + " bytes held or late" + (reset ? ", connections reset" : ", connections went on"));
+                spoiled + " bytes blocked or delayed" + (reset ? ", connections reset" : ", connections kept"));
     }
 }

@@ -43,7 +43,7 @@ final class OutageFaults {
         List<Integer> voters = partition.voters();
         int follower = partition.follower(random);
         FaultLog.Entry lag = fallBehind(FaultKind.LAGGING_MAJORITY, partition, follower);
-        FaultLog.Entry kill = partition.killLeader("while node " + follower + " was down and behind");
+        FaultLog.Entry kill = partition.killLeader("while node " + follower + " was down and lagging");
         int other = voters.stream()
                 .filter(node -> node != follower && node != kill.node())
                 .findFirst()
@@ -53,7 +53,7 @@ final class OutageFaults {
         nodes.launch(kill.node());
         nodes.awaitServed();
         kill.end();
-        lag.prove(true, "it was the majority with node " + kill.node()).end();
+        lag.prove(true, "it formed the quorum with node " + kill.node()).end();
         nodes.launch(other);
         absence.prove(true, "it stayed down until the restarted replicas served")
                 .end();

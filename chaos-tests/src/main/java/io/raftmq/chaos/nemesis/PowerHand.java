@@ -43,7 +43,7 @@ final class PowerHand implements Hand {
                 node -> before.put(node, PageSums.of(cluster.layout().node(node).data(), since)));
         nodes.forEach(node -> cluster.disk(node).powerOff());
         cluster.killAtOnce(nodes);
-        return Evidence.of(true, "frozen, then off");
+        return Evidence.of(true, "frozen, then powered off");
     }
 
     @Override
@@ -53,7 +53,7 @@ final class PowerHand implements Hand {
             NodeDisk disk = cluster.disk(cut.getKey());
             boolean lost = disk.powerOn();
             String text = disk.kind() + " of node " + cut.getKey()
-                    + (lost ? " lost what was not synced, " : " lost nothing, ")
+                    + (lost ? " lost its data that was not fsynced, " : " lost nothing, ")
                     + cut.getValue().bytesLost() / 1024 + " KiB of the node's own";
             evidence = evidence.and(Evidence.of(lost, text));
         }

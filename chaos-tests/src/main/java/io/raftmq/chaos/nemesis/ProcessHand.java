@@ -57,7 +57,7 @@ final class ProcessHand implements Hand {
     private Evidence pause(int node) {
         cluster.pause(node);
         boolean stopped = Evidence.within(STOPPED, () -> cluster.process(node).stopped());
-        return Evidence.of(stopped, "pid " + cluster.process(node).pid() + (stopped ? " is stopped" : " still runs"));
+        return Evidence.of(stopped, "pid " + cluster.process(node).pid() + (stopped ? " is stopped" : " is still running"));
     }
 
     private Evidence kill(List<Integer> nodes) {
@@ -66,7 +66,7 @@ final class ProcessHand implements Hand {
         boolean gone = pids.values().stream()
                 .noneMatch(
                         pid -> ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
-        return Evidence.of(gone, "pids " + pids.values() + (gone ? " are gone" : " still run"));
+        return Evidence.of(gone, "pids " + pids.values() + (gone ? " are gone" : " are still running"));
     }
 
     private Evidence restartOneByOne(List<Integer> nodes) {

@@ -44,7 +44,7 @@ final class StorageFaults {
         nodes.awaitServed();
         kill.end();
         nodes.awaitRefilled(node);
-        replacement.prove(true, "it was filled again").end();
+        replacement.prove(true, "it was rebuilt from the other replicas").end();
     }
 
     /**
@@ -107,12 +107,12 @@ final class StorageFaults {
         StuckWrite beside = StuckWrite.begin(disk.directory());
         try {
             nodes.awaitServed();
-            nodes.await("node " + node + " hands " + partition.group() + " over", () -> partition.leader() != node);
+            nodes.await("node " + node + " transfers leadership of " + partition.group(), () -> partition.leader() != node);
             FaultLog.Entry kill = partition.killLeader("while the disk of node " + node + " hung");
             nodes.launch(kill.node());
             nodes.awaitServed();
             kill.end();
-            hang.prove(!beside.returned(), "it led " + partition.group() + "; a write beside it hung to the end");
+            hang.prove(!beside.returned(), "it led " + partition.group() + "; a probe write blocked until the fault ended");
         } finally {
             disk.thaw();
             impairments.restore(node);

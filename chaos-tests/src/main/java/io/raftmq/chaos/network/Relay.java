@@ -44,7 +44,7 @@ final class Relay implements AutoCloseable {
             listener.setReuseAddress(true);
             listener.bind(outside, 256);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot listen at " + outside, e);
+            throw new UncheckedIOException("cannot listen on " + outside, e);
         }
         Threads.start("relay-" + outside.getPort(), this::accept);
     }

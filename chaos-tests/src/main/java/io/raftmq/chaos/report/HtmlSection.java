@@ -24,11 +24,11 @@ final class HtmlSection {
     private void add(RoundReport round) {
         add("<h2>Round %d</h2>", round.plan().number());
         html.append(Chart.of(round));
-        html.append("<table><tr><th>workload<th>answered OK<th>send p50<th>p99<th>max (ms)<th>anomalies</tr>");
+        html.append("<table><tr><th>workload<th>succeeded<th>send p50<th>p99<th>max (ms)<th>anomalies</tr>");
         new TreeMap<>(round.traces()).forEach(this::workload);
         html.append(
-                        "</table><table><tr><th>#<th>fault<th>nodes<th>held<th>served again after<th>and after its end<th>longest time")
-                .append(" without an ack of some partition (ms)<th>sends<th>evidence</tr>");
+                        "</table><table><tr><th>#<th>fault<th>nodes<th>duration<th>recovery from start<th>recovery" + " from end<th>longest time")
+                .append(" without an ack on a partition (ms)<th>sends<th>evidence</tr>");
         round.strikes().forEach(this::strike);
         html.append("</table>");
         new TreeMap<>(round.traces()).forEach(this::anomalies);

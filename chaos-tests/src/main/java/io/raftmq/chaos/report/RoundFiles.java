@@ -46,8 +46,7 @@ final class RoundFiles {
             SoakIdentity there = new SoakIdentity(
                     round.path(SEED).asLong(), round.path(NODES).asInt());
             if (!there.equals(identity) || !(round instanceof ObjectNode object)) {
-                throw new IllegalArgumentException(file + " is of another run, with seed " + there.seed() + " and "
-                        + there.nodes() + " nodes; give this one a directory of its own");
+                throw new IllegalArgumentException(file + " belongs to another run, with seed " + there.seed() + " and " + there.nodes() + " nodes; use a different --report directory");
             }
             rounds.put(round.path("round").asInt(), object);
         }

@@ -33,7 +33,7 @@ final class SummaryJson {
         try {
             return JSON.writeValueAsString(root) + "\n";
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree can always be written", e);
+            throw new IllegalStateException("cannot serialize the JSON summary", e);
         }
     }
 }

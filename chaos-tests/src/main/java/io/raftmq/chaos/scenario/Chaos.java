@@ -32,20 +32,20 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts nodes, has every kind of message sent and consumed, and lets faults loose on them that follow from a",
-            "seed. In the end of each round it is judged what the cluster holds against what it promised."
+            "Starts a cluster, sends and consumes every kind of message, and injects faults on a" + " schedule derived from a",
+            "seed. After each round, checkers verify the recorded history against the cluster's" + " guarantees."
         },
         footer = {
             "",
             "The last line is:",
             "faults=N acked=N lost=0 duplicated=0 misordered=0 stale=0 unavailable_p99_ms=M",
-            "Ends with 0 if all promises held, 1 if not, 2 for wrong usage."
+            "Exits with status 0 if all guarantees held, 1 if not, 2 on a usage error."
         })
 public final class Chaos implements Callable<Integer> {
-    @Option(names = "--minutes", paramLabel = "N", description = "How long; default 20")
+    @Option(names = "--minutes", paramLabel = "N", description = "Run time; default 20")
     private double minutes = 20;
 
-    @Option(names = "--seed", paramLabel = "S", description = "Repeats the schedule of the run that printed it")
+    @Option(names = "--seed", paramLabel = "S", description = "Random seed; repeats the fault schedule of the run that printed it")
     private @Nullable Long seed;
 
     @Option(
@@ -53,12 +53,7 @@ public final class Chaos implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             description =
-                    "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge, slow, transfer,"
-                            + " rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error, disk-stall, disk-slow, clock,"
-                            + " bit-flip;"
-                            + " one named twice comes twice as often; default: all of these that this machine lets a test do."
-                            + " Or, on large logs: kill-leader, node-down, lagging-majority, node-lost, move-back,"
-                            + " move-back-degraded, stale-voter, disk-replace, corrupt, disk-hang; 'replication' is all of these")
+                    "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge," + " slow, transfer, rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error," + " disk-stall, disk-slow, clock, bit-flip; a kind listed twice occurs twice as often;" + " default: all of these that this machine supports. Or, on large logs: kill-leader," + " node-down, lagging-majority, node-lost, move-back, move-back-degraded, stale-voter," + " disk-replace, corrupt, disk-hang; 'replication' selects all of these")
     private List<String> faults =
             FaultKind.basic().stream().map(FaultKind::text).toList();
 
@@ -70,35 +65,34 @@ public final class Chaos implements Callable<Integer> {
                     "log, group, stream, transaction, timer, lane, retry, claim, metadata; default: all, and with replication faults log and group")
     private @Nullable List<String> workload;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "3 to 9; default 3. Moves of partitions take 4")
+    @Option(names = "--nodes", paramLabel = "N", description = "Cluster size, 3 to 9; default 3. Partition moves need 4")
     private int nodes = 3;
 
-    @Option(names = "--pace", paramLabel = "N", description = "Operations a second of each workload; default 60")
+    @Option(names = "--pace", paramLabel = "N", description = "Operations per second for each workload; default 60")
     private int pace = 60;
 
     @Option(
             names = "--round-minutes",
             paramLabel = "N",
-            description = "After how long what was done is judged; default 3")
+            description = "Length of a round, after which its history is checked; default 3")
     private double roundMinutes = 3;
 
     @Option(
             names = "--from-round",
             paramLabel = "N",
-            description = "Goes on with a seed's run from that round; default: the first that --report has not told")
+            description = "Resume a seed's run at this round; default: the first round not yet in --report")
     private int fromRound = 1;
 
     @Option(
             names = "--until-faults",
             paramLabel = "N",
-            description = "Ends earlier, once so many faults were done, those that --report told included")
+            description = "Stop early after N faults, including those already in --report")
     private long maxFaults = Long.MAX_VALUE;
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Where summary.json and report.html go; default: a directory of the run's own. A run that was"
-                    + " cut goes on there, with the same --seed and --nodes")
+            description = "Directory for summary.json and report.html; default: a new directory. An interrupted run" + " resumes there, given the same --seed and --nodes")
     private @Nullable Path report;
 
     private final PrintStream out = System.out;
@@ -120,11 +114,10 @@ public final class Chaos implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (nodes < 3 || nodes > ClusterLayout.MAX_NODES) {
-            throw new IllegalArgumentException("--nodes is 3 to " + ClusterLayout.MAX_NODES + ", not " + nodes);
+            throw new IllegalArgumentException("--nodes must be 3 to " + ClusterLayout.MAX_NODES + ", not " + nodes);
         }
         if (pace < 1 || pace * roundMinutes > Round.MOST_PACE_MINUTES) {
-            throw new IllegalArgumentException("--pace times --round-minutes is at most " + Round.MOST_PACE_MINUTES
-                    + ": a round's history is kept in memory");
+            throw new IllegalArgumentException("--pace times --round-minutes must be at most " + Round.MOST_PACE_MINUTES + ": a round's history is kept in memory");
         }
         long first = seed != null ? seed : ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         List<FaultKind> asked = askedFaults();
@@ -177,8 +170,7 @@ public final class Chaos implements Callable<Integer> {
         Capabilities capabilities = Capabilities.probe(asked, nodes, directory.resolve("probe"));
         capabilities
                 .leftOut()
-                .forEach((why, kinds) -> say("left out: "
-                        + kinds.stream().map(FaultKind::text).collect(Collectors.joining(", ")) + ": " + why));
+                .forEach((why, kinds) -> say("skipped: " + kinds.stream().map(FaultKind::text).collect(Collectors.joining(", ")) + ": " + why));
         return capabilities.possible();
     }
 

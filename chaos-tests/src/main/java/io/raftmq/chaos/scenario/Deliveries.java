@@ -13,7 +13,7 @@ final class Deliveries {
     synchronized void add(MessageView message) {
         String stamp = message.properties().get(Stamp.PROPERTY);
         if (stamp == null) {
-            throw new IllegalStateException("a message that this scenario did not send: " + message);
+            throw new IllegalStateException("received a message that this scenario did not send: " + message);
         }
         int sequence = Math.toIntExact(Stamp.parse(stamp).sequence());
         if (received.get(sequence)) {

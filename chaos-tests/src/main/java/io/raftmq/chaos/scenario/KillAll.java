@@ -17,13 +17,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "kill-all",
         mixinStandardHelpOptions = true,
-        description = "kill -9 of all three nodes at once under load, then a start, round after round.",
-        footer = {"", "The last line is: rounds=N lost=0 duplicated=0 misordered=0", "Ends with 0 if all promises held."
+        description = "Repeatedly kills all three nodes at once with kill -9 under load, then restarts them.",
+        footer = {"", "The last line is: rounds=N lost=0 duplicated=0 misordered=0", "Exits with status 0 if all guarantees held."
         })
 public final class KillAll implements Callable<Integer> {
     private static final int NODES = 3;
 
-    @Option(names = "--rounds", description = "Default 20")
+    @Option(names = "--rounds", description = "Number of rounds; default 20")
     private int rounds = 20;
 
     @Option(names = "--acked", description = "Acknowledged messages to wait for before each kill; default 2,000")

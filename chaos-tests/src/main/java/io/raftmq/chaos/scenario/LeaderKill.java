@@ -13,7 +13,7 @@ record LeaderKill(int node, Set<Integer> partitions) {
     static LeaderKill aim(RaftMqClient client, String topic) {
         TopicDescription description = client.admin()
                 .describeTopic(topic)
-                .orElseThrow(() -> new IllegalStateException("topic " + topic + " is gone"));
+                .orElseThrow(() -> new IllegalStateException("topic " + topic + " no longer exists"));
         Map<Integer, Set<Integer>> led = new TreeMap<>();
         for (TopicDescription.Partition partition : description.partitions()) {
             if (partition.leader() > 0) {

@@ -39,7 +39,7 @@ final class Lines {
 
     static Lines of(Path file) throws IOException {
         if (Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + " is larger than " + (MAX_BYTES >> 20) + " MiB; take a part of it");
+            throw new IOException(file + " is larger than " + (MAX_BYTES >> 20) + " MiB; use a smaller file");
         }
         return new Lines(Files.readAllBytes(file));
     }

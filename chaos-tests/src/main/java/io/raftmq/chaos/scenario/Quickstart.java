@@ -16,18 +16,18 @@ import picocli.CommandLine.Option;
         name = "quickstart",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts three nodes, sends a file through them line by line, kills a leader half-way with kill -9,",
-            "starts it again, and shows that every line came back: none lost, none doubled, each partition in order."
+            "Starts three nodes, sends a file line by line, kills a leader half-way with kill -9," + " restarts it,",
+            "and verifies that no line was lost or duplicated and that each partition is in order."
         },
         footer = {
             "",
             "The last line is: sent=N acked=N received=N lost=0 duplicated=0 misordered=0 redelivered=R failover_ms=M",
-            "Ends with 0 if everything came back as it was sent, 1 if not, 2 for wrong usage."
+            "Exits with status 0 if every line was received as sent, 1 if not, 2 on a usage error."
         })
 public final class Quickstart implements Callable<Integer> {
     private static final int NODES = 3;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "What to send; default: the JDK's lib/classlist")
+    @Option(names = "--file", paramLabel = "FILE", description = "File to send; default: the JDK's lib/classlist")
     private Path file = Path.of(System.getProperty("java.home"), "lib", "classlist");
 
     @Option(names = "--keep", description = "Keep the nodes' data and logs")
@@ -65,8 +65,7 @@ public final class Quickstart implements Callable<Integer> {
         cluster.stop();
         Runtime.getRuntime().removeShutdownHook(stop);
         if (keep || !verdict.good()) {
-            console.say("Data and logs are kept in " + directory + "; to look around: deploy/cluster start --dir "
-                    + directory);
+            console.say("Data and logs are kept in " + directory + "; to inspect them: deploy/cluster start --dir " + directory);
         } else {
             cluster.wipe();
         }

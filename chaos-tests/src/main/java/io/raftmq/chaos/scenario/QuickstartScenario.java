@@ -46,8 +46,7 @@ final class QuickstartScenario {
     Verdict run() throws Exception {
         try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
             Topics.create(client, TOPIC, PARTITIONS);
-            console.say("Topic " + TOPIC + ": " + PARTITIONS + " partitions, 3 replicas each. Sending " + lines.count()
-                    + " lines; a consumer group reads along.");
+            console.say("Topic " + TOPIC + ": " + PARTITIONS + " partitions, 3 replicas each. Sending " + lines.count() + " lines while a consumer group reads them.");
             PushConsumerOptions group = PushConsumerOptions.builder(GROUP)
                     .subscribe(TOPIC)
                     .startFrom(StartFrom.earliest())
@@ -86,7 +85,7 @@ final class QuickstartScenario {
             sender.sendUpTo(total / 2);
             kill(sender, victim, process);
             restarted = CompletableFuture.runAsync(() -> {
-                Deadline.await(Duration.ofSeconds(30), () -> !process.isAlive(), () -> "the end of the killed process");
+                Deadline.await(Duration.ofSeconds(30), () -> !process.isAlive(), () -> "the killed process to exit");
                 cluster.restart(victim.node());
                 ledger.unwatch();
                 console.say("Node " + victim.node() + " is back.");
@@ -109,8 +108,7 @@ final class QuickstartScenario {
         if (!process.destroyForcibly()) {
             throw new ClusterException("node " + victim.node() + " could not be killed");
         }
-        console.say("kill -9 of node " + victim.node() + ", leader of partitions " + victim.partitions() + ", after "
-                + sender.position() + " of " + lines.count() + " sends, " + inFlight + " of them on their way to it.");
+        console.say("kill -9 of node " + victim.node() + ", leader of partitions " + victim.partitions() + ", after " + sender.position() + " of " + lines.count() + " sends, " + inFlight + " of them in flight to it.");
     }
 
     private void awaitGroup() {
@@ -121,7 +119,7 @@ final class QuickstartScenario {
     }
 
     private Verdict verify(RaftMqClient client) {
-        console.say("Reading everything that is stored, from the first offset on, and holding it against the file.");
+        console.say("Reading all stored messages from the first offset and comparing them with the file.");
         Verification verification = new Verification(lines);
         LogDrain.read(client, TOPIC, PARTITIONS, verification::stored);
         long lost = 0;

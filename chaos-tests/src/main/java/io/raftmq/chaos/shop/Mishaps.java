@@ -32,7 +32,7 @@ final class Mishaps {
             awaitPlaced.accept((kill - 0.5) / (kills + 1));
             String victim = VICTIMS.get((kill - 1) % VICTIMS.size());
             services.killAndStart(victim);
-            tell.accept("kill -9 of the " + victim + " service; it starts again from its book.");
+            tell.accept("kill -9 of the " + victim + " service; it restarts and recovers from its book.");
             awaitPlaced.accept((double) kill / (kills + 1));
             BusiestLeader leader = BusiestLeader.find(client);
             cluster.kill(leader.node());

@@ -70,8 +70,7 @@ final class Services implements AutoCloseable {
     void checkAlive() {
         processes.forEach((name, process) -> {
             if (!process.isAlive()) {
-                throw new ClusterException("the " + name + " service has ended with " + process.exitValue() + "; see "
-                        + directory.resolve(name + ".log"));
+                throw new ClusterException("the " + name + " service exited with status " + process.exitValue() + "; see " + directory.resolve(name + ".log"));
             }
         });
     }
@@ -87,7 +86,7 @@ final class Services implements AutoCloseable {
     private static void awaitEnd(String name, Process process) {
         try {
             if (!process.waitFor(END.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new ClusterException("the " + name + " service does not end");
+                throw new ClusterException("the " + name + " service did not exit");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

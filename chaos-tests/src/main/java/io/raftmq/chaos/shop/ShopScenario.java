@@ -45,7 +45,7 @@ final class ShopScenario {
         try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
                 Services services = new Services(directory, cluster.bootstrap(), settings)) {
             ShopSetup.run(client);
-            console.say("Topics and groups are there; starting the services: " + String.join(", ", Services.NAMES));
+            console.say("Created topics and groups; starting the services: " + String.join(", ", Services.NAMES));
             services.start();
             try (AutoCloseable ticker = console.every(Duration.ofSeconds(2), () -> audit().progress())) {
                 new Mishaps(cluster, client, services, console::say)
@@ -62,7 +62,7 @@ final class ShopScenario {
         long wanted = (long) (day.orders() * part);
         String reached = await(services, () -> {
             long placed = audit().orders();
-            return placed >= wanted ? "" : "only " + placed + " orders are placed of " + wanted;
+            return placed >= wanted ? "" : "only " + placed + " of " + wanted + " orders were placed";
         });
         if (!reached.isEmpty()) {
             throw new ClusterException(reached);

@@ -42,7 +42,7 @@ final class Stillness {
         for (int partition = 0; partition < partitions; partition++) {
             if (!admin.timers(new TopicPartition(ShopTopics.DEADLINES, partition), null, 1)
                     .isEmpty()) {
-                return "a deadline is to come";
+                return "a payment deadline is pending";
             }
         }
         for (Consumed consumed : DOWNSTREAM) {

@@ -43,7 +43,7 @@ final class BrokenReplicas {
         Map<Integer, Map<String, String>> broken = new TreeMap<>(quarantined.get());
         broken.keySet().removeIf(node -> struck.contains(node) || damaged.test(node));
         if (!broken.isEmpty()) {
-            throw new ClusterException("out of action on nodes that nobody damaged: " + broken);
+            throw new ClusterException("quarantined on nodes with no injected corruption: " + broken);
         }
     }
 
@@ -51,6 +51,6 @@ final class BrokenReplicas {
     void awaitNone(Duration limit) {
         look();
         Deadline.await(
-                limit, () -> quarantined.get().isEmpty(), () -> "still out of action by node: " + quarantined.get());
+                limit, () -> quarantined.get().isEmpty(), () -> "still quarantined, by node: " + quarantined.get());
     }
 }

@@ -53,7 +53,7 @@ final class BulkTraffic implements Traffic {
         if (now - checked > BETWEEN_CHECKS_NANOS && !isServedSince(now - BOUND.toNanos())) {
             checked = now;
             if (!liveness().clean()) {
-                throw new ClusterException("a partition with a healthy majority does not serve; the round ends here");
+                throw new ClusterException("a partition with a healthy quorum is unavailable; ending the round");
             }
         }
     }

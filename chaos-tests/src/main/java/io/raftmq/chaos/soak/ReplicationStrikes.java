@@ -82,7 +82,7 @@ final class ReplicationStrikes implements AutoCloseable {
     /** Liveness, and whether replicas agreed. */
     Findings judge() {
         if (!watch.isWatching()) {
-            throw new IllegalStateException("the health watch failed during the round, so liveness cannot be judged");
+            throw new IllegalStateException("the health monitor failed during the round, so liveness cannot be checked");
         }
         Findings findings = traffic.liveness();
         findings.addAll(ReplicaChecker.check(history.events()));

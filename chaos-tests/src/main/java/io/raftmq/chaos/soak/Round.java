@@ -124,7 +124,7 @@ public final class Round {
     }
 
     private void comeToRest() {
-        progress.accept("the cluster is left alone; waiting for everything to come to rest");
+        progress.accept("faults have stopped; waiting for the workloads to finish");
         settle();
         awaitWhole();
     }
@@ -157,10 +157,7 @@ public final class Round {
 
     private void tell(Blow blow) {
         Strike strike = blow.strike();
-        progress.accept("fault " + strike.number() + ": " + strike.kind().text() + " " + strike.nodes() + ", held "
-                + strike.hold().toMillis() + " ms, served again " + (blow.whole() - blow.began()) / 1_000_000
-                + " ms after it began and " + blow.backMillis() + " ms after it ended, " + lastServed + " last; "
-                + blow.evidence().text());
+        progress.accept("fault " + strike.number() + ": " + strike.kind().text() + " " + strike.nodes() + ", held " + strike.hold().toMillis() + " ms, recovered " + (blow.whole() - blow.began()) / 1_000_000 + " ms after it began and " + blow.backMillis() + " ms after it ended, " + lastServed + " last; " + blow.evidence().text());
     }
 
     /** Every node is ready and every workload gets answers again, senders from each partition. */
@@ -189,7 +186,7 @@ public final class Round {
                     lastServed = waiting.isEmpty() ? lastServed : waiting;
                     return waiting.isEmpty();
                 },
-                () -> "not all is answered of the workloads " + unserved(since));
+                () -> "no successful response yet for workloads " + unserved(since));
     }
 
     private List<String> unserved(long since) {
@@ -216,7 +213,7 @@ public final class Round {
         try {
             workloads.stream().flatMap(workload -> workload.topics().stream()).forEach(operator.admin()::deleteTopic);
         } catch (RaftMqException refused) {
-            progress.accept("topics of this round stay: " + refused.getMessage());
+            progress.accept("this round's topics were not deleted: " + refused.getMessage());
         }
     }
 

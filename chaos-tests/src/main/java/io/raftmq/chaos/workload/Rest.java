@@ -44,7 +44,7 @@ final class Rest {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        String text = "no nearer for " + PATIENCE.toSeconds() + " s: " + describe(what);
+        String text = "no progress for " + PATIENCE.toSeconds() + " s: " + describe(what);
         history.add(nanos -> new Restless(nanos, text));
     }
 
@@ -64,7 +64,7 @@ final class Rest {
                     }
                     return 0;
                 },
-                () -> "all questions are answered but " + left.size() + ", the first about " + left.peek());
+                () -> "a response to every request; " + left.size() + " left, the first for " + left.peek());
     }
 
     /** The same for a group that has everything of a topic behind it. */

@@ -54,7 +54,7 @@ final class Tail implements AutoCloseable {
 
     /** Returns when it has read everything there is; if it gets no nearer to that, that is an event for a judge. */
     void awaitEnd(History history) {
-        Rest.await(history, this::left, () -> "the reader that follows has read everything but " + left());
+        Rest.await(history, this::left, () -> "the tail reader has read everything except " + left());
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class TailReader implements AutoCloseable {
             Deadline.await(
                     ARRIVES,
                     () -> reading.isDone() || tail.left() == 0,
-                    () -> "the reader that follows has read everything but " + tail.left());
+                    () -> "the tail reader has read everything except " + tail.left());
         } finally {
             running = false;
             awaitEnd();

@@ -130,7 +130,7 @@ public final class TimerWorkload extends OneTopicWorkload {
         senders.dismiss();
         room.acquireUninterruptibly(IN_FLIGHT);
         room.release(IN_FLIGHT);
-        Rest.await(history, this::pending, () -> "all timers have fired, but for " + pending());
+        Rest.await(history, this::pending, () -> "all timers have fired except " + pending());
         Objects.requireNonNull(tail, "started").awaitEnd(history);
         readers.dismiss();
     }

@@ -34,7 +34,7 @@ class HistoryCheckerTest {
         log.partitions.get(0).remove(log.partitions.get(0).size() - 1);
         Findings findings = log.judge();
         assertThat(findings.count(Kind.LOST)).isOne();
-        assertThat(findings.toString()).contains("was acknowledged and is not there");
+        assertThat(findings.toString()).contains("was acknowledged but is missing");
     }
 
     @Test

@@ -68,7 +68,7 @@ class LaneCheckerTest {
     void findsTwoAtATime() {
         began(0, 0);
         began(0, 8);
-        assertThat(judge().toString()).contains("while [0.0] is at work");
+        assertThat(judge().toString()).contains("while [0.0] is being processed");
     }
 
     @Test
@@ -95,7 +95,7 @@ class LaneCheckerTest {
     void findsOneThatBeginsBesideAnotherAlthoughItsOwnLeaseMayBeOver() {
         began(0, 0);
         began(0, 8, -1);
-        assertThat(judge().toString()).contains("while [0.0] is at work");
+        assertThat(judge().toString()).contains("while [0.0] is being processed");
     }
 
     @Test

@@ -59,7 +59,7 @@ class StreamCheckerTest {
         polled(1, 2, 3);
         Findings findings = judge();
         assertThat(findings.count(Kind.OFFSET_WENT_BACK)).isOne();
-        assertThat(findings.toString()).contains("member 1 began at 0/2");
+        assertThat(findings.toString()).contains("member 1 started at 0/2");
     }
 
     @Test

@@ -103,7 +103,7 @@ class SoakReportTest {
     void thePageShowsTheAnomalyWithItsHistoryAndKeepsTextText() throws Exception {
         SoakReport report = told();
         assertThat(Files.readString(report.page()))
-                .contains("<svg", "LOST: 0.0 was acknowledged and is not there", "SendAcknowledged {")
+                .contains("<svg", "LOST: 0.0 was acknowledged but is missing", "SendAcknowledged {")
                 .contains("does not count", "pid &lt;17&gt; is gone")
                 .doesNotContain("pid <17>", "<script", "http:", "https:");
     }

@@ -18,12 +18,12 @@ class ChaosTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--faults kill,quake | no fault is called 'quake'",
-                "--workload log,poetry | no workload is called 'poetry'",
-                "--faults replication,kill | replication faults do not mix",
-                "--faults corrupt --workload metadata | the metadata workload has topics of one replica",
-                "--nodes 2 | --nodes is 3 to 9, not 2",
-                "--round-minutes 600 | --pace times --round-minutes is at most",
+                "--faults kill,quake | unknown fault 'quake'",
+                "--workload log,poetry | unknown workload 'poetry'",
+                "--faults replication,kill | replication faults cannot be combined",
+                "--faults corrupt --workload metadata | the metadata workload uses single-replica topics",
+                "--nodes 2 | --nodes must be 3 to 9, not 2",
+                "--round-minutes 600 | --pace times --round-minutes must be at most",
             })
     void refusesWhatItCannotDo(String arguments, String message) {
         StringWriter errors = new StringWriter();

@@ -209,7 +209,7 @@ public final class ClusterAdmin implements Admin {
     public DeadLetterPage deadLetters(
             String group, DeadLetterFilter filter, DeadLetterPage.@Nullable Position after, int max) {
         if (max < 1 || max > MOST_LETTERS) {
-            throw new IllegalArgumentException("max is 1 to " + MOST_LETTERS + ", not " + max);
+            throw new IllegalArgumentException("max must be 1 to " + MOST_LETTERS + ", not " + max);
         }
         return deadLetters.list(group, groups.deadLetterPartitions(group, filter), filter, after, max);
     }

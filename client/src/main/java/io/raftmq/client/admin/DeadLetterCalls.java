@@ -140,7 +140,7 @@ final class DeadLetterCalls {
             }
         } catch (MalformedException | IndexOutOfBoundsException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, "dead letters came damaged: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH, true, false, "received corrupt dead letters: " + e.getMessage(), e);
         }
         return letters;
     }

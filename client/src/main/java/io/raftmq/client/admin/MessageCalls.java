@@ -36,14 +36,14 @@ final class MessageCalls {
 
     boolean cancelTimer(MessageId id) {
         if (!id.held()) {
-            throw new IllegalArgumentException(id + " is not the id of a held message");
+            throw new IllegalArgumentException(id + " is not the id of a delayed or half message");
         }
         return timers.cancel(topics.topicOrGone(id), id);
     }
 
     List<PendingTimer> timers(TopicPartition partition, @Nullable PendingTimer after, int max) {
         if (max < 1 || max > 1_000) {
-            throw new IllegalArgumentException("a page has 1 to 1,000 timers, not " + max);
+            throw new IllegalArgumentException("max must be 1 to 1,000, not " + max);
         }
         return timers.list(partition, after, max);
     }
@@ -80,7 +80,7 @@ final class MessageCalls {
 
     boolean redeliver(String group, MessageId id) {
         if (id.held()) {
-            throw new IllegalArgumentException("message " + id + " is held back, so no group has come to it");
+            throw new IllegalArgumentException("message " + id + " is a delayed or half message; use its id in the queue once it has been delivered");
         }
         return traces.redeliver(group, topics.topicOrGone(id), id);
     }

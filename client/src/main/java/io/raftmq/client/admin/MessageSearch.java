@@ -65,7 +65,7 @@ final class MessageSearch implements Iterator<MessageView> {
     @Override
     public MessageView next() {
         if (!hasNext()) {
-            throw new NoSuchElementException("nothing more was found in " + partition);
+            throw new NoSuchElementException("no more results in " + partition);
         }
         return page.remove();
     }
@@ -175,7 +175,7 @@ final class MessageSearch implements Iterator<MessageView> {
             return messages;
         } catch (MalformedException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, partition + ": a batch came damaged: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH, true, false, partition + ": received a corrupt batch: " + e.getMessage(), e);
         }
     }
 

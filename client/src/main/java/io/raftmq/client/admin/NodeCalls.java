@@ -66,7 +66,7 @@ final class NodeCalls {
 
     void movePartition(TopicPartition partition, List<Integer> nodeIds) {
         if (nodeIds.isEmpty()) {
-            throw new IllegalArgumentException("a partition is moved to at least one node");
+            throw new IllegalArgumentException("a partition move needs at least one target node");
         }
         move(partition, nodeIds);
     }

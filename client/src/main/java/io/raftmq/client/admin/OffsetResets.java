@@ -66,9 +66,7 @@ final class OffsetResets {
                     FailureCode.UNKNOWN_GROUP,
                     false,
                     false,
-                    "group " + group
-                            + " has had no consumer yet, so there is nothing to reset: have its first one start where"
-                            + " the group is to begin (startFrom), or reset the group once one has started");
+                    "group " + group + " has had no consumer yet, so there is nothing to reset: set startFrom on its first" + " consumer, or reset the group after one has started");
         }
     }
 

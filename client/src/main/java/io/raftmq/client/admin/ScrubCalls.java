@@ -16,7 +16,7 @@ final class ScrubCalls {
 
     ScrubStatus start(int nodeId, long bytesPerSecond) {
         if (bytesPerSecond < 0) {
-            throw new IllegalArgumentException("a scrub's rate cannot be negative: " + bytesPerSecond);
+            throw new IllegalArgumentException("the scrub rate cannot be negative: " + bytesPerSecond);
         }
         return status(nodeId, call(ScrubRequest.newBuilder().setStart(true).setBytesPerSecond(bytesPerSecond), nodeId));
     }

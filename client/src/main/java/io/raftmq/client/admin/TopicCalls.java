@@ -90,7 +90,7 @@ final class TopicCalls {
     String topicOrGone(MessageId id) {
         return topicOf(id)
                 .orElseThrow(() -> new RaftMqException(
-                        FailureCode.UNKNOWN_TOPIC, false, false, "the topic of " + id + " is gone"));
+                        FailureCode.UNKNOWN_TOPIC, false, false, "the topic of message " + id + " no longer exists"));
     }
 
     /** @throws RaftMqException UNKNOWN_TOPIC */

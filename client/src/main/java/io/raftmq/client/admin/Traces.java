@@ -71,14 +71,14 @@ final class Traces {
 
     private static RaftMqException damaged(MalformedException e) {
         return new RaftMqException(
-                FailureCode.CORRUPT_BATCH, true, false, "the message's batch came damaged: " + e.getMessage(), e);
+                FailureCode.CORRUPT_BATCH, true, false, "the message's batch is corrupt: " + e.getMessage(), e);
     }
 
     private static MessageView view(TopicPartition at, MessageId id, AnswerBatches.Part part) {
         StoredBatches.Source from = new StoredBatches.Source(at.topic(), id.topicUid(), at.partition());
         List<MessageView> messages = StoredBatches.read(from, part);
         if (messages.isEmpty()) {
-            throw new MalformedException("the answer names no message of its batch");
+            throw new MalformedException("the response refers to no message in its batch");
         }
         return messages.get(0).withId(id);
     }

@@ -82,10 +82,10 @@ final class TransactionCalls {
     /** Decides in place of its producers. */
     void resolve(String topic, MessageId id, TransactionDecision decision) {
         if (!id.held()) {
-            throw new IllegalArgumentException(id + " is not the id of a half message; one looks like 1f3a-2-h17");
+            throw new IllegalArgumentException(id + " is not the id of a half message; expected an id such as 1f3a-2-h17");
         }
         if (decision == TransactionDecision.UNKNOWN) {
-            throw new IllegalArgumentException("an operator decides to commit or to roll back");
+            throw new IllegalArgumentException("the decision must be COMMIT or ROLLBACK");
         }
         // The id's own uid is asked for: a topic of the same name created since gives the same ids to other
         // transactions.

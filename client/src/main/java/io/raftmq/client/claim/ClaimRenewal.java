@@ -48,7 +48,7 @@ final class ClaimRenewal {
             return;
         }
         if (System.nanoTime() - endNanos >= 0) {
-            LOG.warn("claim {} of {} is not renewed: its listener takes too long", claim.token(), claim.key());
+            LOG.warn("claim {} of {} is no longer renewed: its listener is taking too long", claim.token(), claim.key());
             return;
         }
         CompletableFuture<?> asked;
@@ -72,7 +72,7 @@ final class ClaimRenewal {
                 "claim {} of {} {}: {}",
                 claim.token(),
                 claim.key(),
-                lost ? "is lost" : "could not be renewed, trying on",
+                lost ? "was lost" : "could not be renewed, retrying",
                 failure.summary());
         if (!lost) {
             later();

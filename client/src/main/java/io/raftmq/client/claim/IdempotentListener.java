@@ -46,7 +46,7 @@ final class IdempotentListener implements MessageListener {
                     new ClaimKey(holderOf(message), options.group(), key), options.lease(), options.waiting());
         } catch (RaftMqException e) {
             LOG.warn(
-                    "group {}: {} is left for later, its key cannot be claimed: {}",
+                    "group {}: {} will be retried because its key could not be claimed: {}",
                     options.group(),
                     message.id(),
                     e.toString());
@@ -87,7 +87,7 @@ final class IdempotentListener implements MessageListener {
             }
         } catch (RaftMqException e) {
             LOG.warn(
-                    "group {}: key {} is {}, which the cluster could not be told: {}",
+                    "group {}: key {} is {}, but reporting that to the cluster failed: {}",
                     options.group(),
                     claim.key().key(),
                     done ? "done" : "not done",

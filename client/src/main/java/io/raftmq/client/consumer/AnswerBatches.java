@@ -51,7 +51,7 @@ public final class AnswerBatches {
                 ByteBuffer in = encoded.duplicate();
                 batch = RecordBatch.read(in);
                 if (in.hasRemaining()) {
-                    throw new MalformedException(in.remaining() + " bytes behind a batch");
+                    throw new MalformedException(in.remaining() + " trailing bytes after a batch");
                 }
                 decoded = batch;
             }
@@ -76,7 +76,7 @@ public final class AnswerBatches {
 
     private static Bytes next(BatchRef ref, ByteBuffer rest) {
         if (ref.getLength() < 0 || ref.getLength() > rest.remaining()) {
-            throw new MalformedException("a batch of " + ref.getLength() + " bytes in " + rest.remaining());
+            throw new MalformedException("a batch of " + ref.getLength() + " bytes exceeds the remaining " + rest.remaining() + " bytes");
         }
         ByteBuffer bytes = rest.slice(rest.position(), ref.getLength());
         rest.position(rest.position() + ref.getLength());
@@ -85,7 +85,7 @@ public final class AnswerBatches {
 
     private static Bytes earlier(BatchRef ref, List<Part> parts) {
         if (ref.getSameAs() < 1 || ref.getSameAs() > parts.size()) {
-            throw new MalformedException("a batch is said to be that of reference " + ref.getSameAs());
+            throw new MalformedException("a batch has an invalid back reference " + ref.getSameAs());
         }
         return parts.get(ref.getSameAs() - 1).bytes();
     }

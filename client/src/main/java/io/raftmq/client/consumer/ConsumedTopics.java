@@ -109,7 +109,7 @@ final class ConsumedTopics {
                                     + ": create it first, or set ClientOptions.waitForTopics");
                 }
                 if (!warned.getAndSet(true)) {
-                    LOG.warn("group {}: topics {} do not exist; they are consumed once they do", group, missing);
+                    LOG.warn("group {}: topics {} do not exist; they will be consumed once created", group, missing);
                 }
             });
         });

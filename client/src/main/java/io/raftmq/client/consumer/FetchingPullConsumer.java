@@ -125,7 +125,7 @@ public final class FetchingPullConsumer implements PullConsumer {
     @Override
     public void seek(TopicPartition partition, long offset) {
         if (offset < 0) {
-            throw new IllegalArgumentException("an offset is not negative, unlike " + offset);
+            throw new IllegalArgumentException("an offset must not be negative: " + offset);
         }
         reader(partition).seek(offset);
     }
@@ -183,7 +183,7 @@ public final class FetchingPullConsumer implements PullConsumer {
                 reader.seek(start(reader.partition()));
             } catch (RaftMqException e) {
                 LOG.warn(
-                        "{}: its start could not be found, trying again at the next poll: {}",
+                        "{}: could not determine the start offset, retrying at the next poll: {}",
                         reader.partition(),
                         e.getMessage());
             }
@@ -213,13 +213,13 @@ public final class FetchingPullConsumer implements PullConsumer {
             long from = reader.position();
             reader.seek(reset(reader.partition()));
             LOG.warn(
-                    "{}: offset {} is not there (any more), going on at {}: {}",
+                    "{}: offset {} is out of range, continuing at {}: {}",
                     reader.partition(),
                     from,
                     reader.position(),
                     failure.getMessage());
         } else if (failure.retry() != Retry.NEVER) {
-            LOG.warn("{}: cannot be read at the moment, trying on: {}", reader.partition(), failure.summary());
+            LOG.warn("{}: read failed, retrying: {}", reader.partition(), failure.summary());
             reader.goOn();
         } else if (sofar.isEmpty()) {
             throw failure.toPublic(false, reader.partition() + ": ");
@@ -241,7 +241,7 @@ public final class FetchingPullConsumer implements PullConsumer {
                         FailureCode.OFFSET_OUT_OF_RANGE,
                         false,
                         false,
-                        partition + " has no position; seek, or choose another offsetReset");
+                        partition + " has no position; call seek, or choose another offsetReset");
         };
     }
 
@@ -269,7 +269,7 @@ public final class FetchingPullConsumer implements PullConsumer {
     public void commit(Map<TopicPartition, Long> positions) {
         String group = group();
         if (positions.keySet().stream().anyMatch(FetchingPullConsumer::isOfDeadLetters)) {
-            throw new IllegalArgumentException("no group keeps positions in dead letters for a pull consumer");
+            throw new IllegalArgumentException("a pull consumer cannot store offsets for a dead letter queue");
         }
         List<CompletableFuture<?>> requests = new ArrayList<>();
         positions.forEach((partition, offset) -> {
@@ -288,7 +288,7 @@ public final class FetchingPullConsumer implements PullConsumer {
     private String group() {
         String group = options.group();
         if (group == null) {
-            throw new IllegalStateException("this consumer has no group to keep offsets for it");
+            throw new IllegalStateException("this consumer has no group; set one to store offsets");
         }
         return group;
     }

@@ -110,7 +110,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
             return;
         }
         LOG.warn(
-                "group {}: member {} was not polled for {} and gives up its partitions until it is",
+                "group {}: member {} was not polled for {} and releases its partitions until the next poll",
                 options.group(),
                 member.id(),
                 options.maxPollInterval());
@@ -193,7 +193,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
     @Override
     public synchronized void seek(TopicPartition partition, long offset) {
         if (offset < 0) {
-            throw new IllegalArgumentException("an offset is not negative, unlike " + offset);
+            throw new IllegalArgumentException("an offset must not be negative: " + offset);
         }
         StreamPartition owned = owned(partition);
         PartitionReader reader = owned.reader();
@@ -206,7 +206,7 @@ public final class GroupStreamConsumer implements StreamConsumer {
     private StreamPartition owned(TopicPartition partition) {
         @Nullable StreamPartition owned = member.find(partition);
         if (owned == null || !owned.isAnnounced()) {
-            throw new IllegalStateException(partition + " is not this consumer's");
+            throw new IllegalStateException(partition + " is not assigned to this consumer");
         }
         return owned;
     }

@@ -95,7 +95,7 @@ final class LaneAcks {
     }
 
     private void failed(List<Waiting> sent, RequestException failure) {
-        LOG.warn("{}: acks of {} ordered messages failed: {}", partition, sent.size(), failure.summary());
+        LOG.warn("{}: acks of {} FIFO messages failed: {}", partition, sent.size(), failure.summary());
         long now = System.nanoTime();
         List<Waiting> lost = new ArrayList<>();
         List<Waiting> again = new ArrayList<>();

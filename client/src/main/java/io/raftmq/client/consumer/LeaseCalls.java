@@ -237,7 +237,7 @@ final class LeaseCalls {
 
     /** Makes messages visible at once, without counting an attempt. Never fails: a failure is logged. */
     CompletableFuture<?> handBack(TopicPartition in, List<LeasedOffset> messages) {
-        return logged(in, "handing back", change(in, LeasedOffset.runs(messages), Duration.ZERO));
+        return logged(in, "releasing", change(in, LeasedOffset.runs(messages), Duration.ZERO));
     }
 
     private CompletableFuture<?> logged(TopicPartition in, String what, CompletableFuture<?> request) {
@@ -245,7 +245,7 @@ final class LeaseCalls {
                 request,
                 answer -> {},
                 failure -> LOG.warn(
-                        "group {}: {}: {} messages did not succeed, they come again when their leases end: {}",
+                        "group {}: {}: {} messages failed; they are redelivered when their leases expire: {}",
                         membership.group(),
                         in,
                         what,

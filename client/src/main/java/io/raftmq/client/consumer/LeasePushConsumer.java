@@ -66,7 +66,7 @@ public final class LeasePushConsumer implements PushConsumer {
 
     private synchronized void begin() {
         if (started || closed) {
-            throw new IllegalStateException("a push consumer is started once");
+            throw new IllegalStateException("a push consumer can be started only once");
         }
         Blocking.await(topics.require(options.group()));
         Blocking.await(membership.join());
@@ -193,7 +193,7 @@ public final class LeasePushConsumer implements PushConsumer {
         try {
             if (!listeners.awaitTermination(options.closeTimeout())) {
                 LOG.warn(
-                        "group {}: listeners still run after {}; their messages come again",
+                        "group {}: listeners are still running after {}; their messages will be redelivered",
                         options.group(),
                         options.closeTimeout());
             }
@@ -207,7 +207,7 @@ public final class LeasePushConsumer implements PushConsumer {
                 var unused = intake.flush();
             });
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("group {}: not everything could be settled on closing: {}", options.group(), e.toString());
+            LOG.warn("group {}: some acks or retries could not be sent on close: {}", options.group(), e.toString());
         } finally {
             membership.leave().join();
             if (interrupted) {

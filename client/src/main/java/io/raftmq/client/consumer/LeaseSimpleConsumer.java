@@ -116,7 +116,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
 
     private Sweep sweep(int max, Duration invisible, Duration wait) {
         if (max < 1 || max > MAX_MESSAGES) {
-            throw new IllegalArgumentException("max is 1 to " + MAX_MESSAGES + ", not " + max);
+            throw new IllegalArgumentException("max must be 1 to " + MAX_MESSAGES + ", not " + max);
         }
         checkInvisible(invisible);
         return new Sweep(this::partitions, turn.getAndIncrement(), max, invisible, wait, terms, calls, watches);
@@ -124,7 +124,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
 
     private static void checkInvisible(Duration invisible) {
         if (invisible.compareTo(Duration.ofSeconds(1)) < 0 || invisible.compareTo(Duration.ofHours(12)) > 0) {
-            throw new IllegalArgumentException("invisible is 1 s to 12 h, not " + invisible);
+            throw new IllegalArgumentException("invisible must be 1 s to 12 h, not " + invisible);
         }
     }
 
@@ -243,11 +243,11 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     private static void check(TopicPartition partition, List<Integer> results, int runs) {
         for (int result : results) {
             if (result != 0) {
-                throw RequestException.result(result, partition + ": the lease is not, or no longer, this consumer's");
+                throw RequestException.result(result, partition + ": this consumer does not hold the lease; it may have expired");
             }
         }
         if (results.size() != runs) {
-            throw RequestException.connection(partition + ": the answer does not fit the request", true, null);
+            throw RequestException.connection(partition + ": the response does not match the request", true, null);
         }
     }
 

@@ -54,7 +54,7 @@ record Leased(
                 }
             } catch (MalformedException e) {
                 LOG.warn(
-                        "{}-{}: the batch at offset {} came damaged, it is received again after its lease: {}",
+                        "{}-{}: the batch at offset {} is corrupt; it is redelivered when its lease expires: {}",
                         source.topic(),
                         source.partition(),
                         part.ref().getBaseOffset(),
@@ -78,7 +78,7 @@ record Leased(
             return parts;
         } catch (MalformedException e) {
             LOG.warn(
-                    "{}-{}: an answer came damaged, its messages are received again after their leases: {}",
+                    "{}-{}: received a corrupt response; its messages are redelivered when their leases" + " expire: {}",
                     source.topic(),
                     source.partition(),
                     e.getMessage());

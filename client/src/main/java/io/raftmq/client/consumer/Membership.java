@@ -147,7 +147,7 @@ final class Membership {
             ended = failure;
             told = onEnd;
         }
-        LOG.info("group {}: member {} is done: {}", group(), member(), failure.summary());
+        LOG.info("group {}: member {} has stopped: {}", group(), member(), failure.summary());
         told.run();
     }
 

@@ -112,12 +112,12 @@ final class OutcomeQueue {
     private void count(List<AckRun> runs, @Nullable List<Integer> results, @Nullable Throwable thrown, boolean ack) {
         if (thrown != null || results == null || results.size() != runs.size()) {
             LOG.warn(
-                    "{}: {} for {} runs failed, their messages come again: {}",
+                    "{}: {} for {} offset ranges failed; their messages will be redelivered: {}",
                     partition,
                     ack ? "an ack" : "a retry",
                     runs.size(),
                     thrown == null
-                            ? "the answer does not fit"
+                            ? "the response does not match the request"
                             : RequestException.of(thrown).summary());
             return;
         }
@@ -130,7 +130,7 @@ final class OutcomeQueue {
             } else if (results.get(i) == ErrorCode.LEASE_EXPIRED.id()) {
                 counters.lateAcks.add(messages);
             } else {
-                LOG.warn("{}: {} messages could not be settled: {}", partition, messages, ErrorCode.of(results.get(i)));
+                LOG.warn("{}: the ack or retry of {} messages failed: {}", partition, messages, ErrorCode.of(results.get(i)));
             }
         }
     }

@@ -253,7 +253,7 @@ final class PartitionIntake {
         } catch (OutOfMemoryError e) {
             prefetch.remove();
             LOG.warn(
-                    "group {}: {}: no thread for the listener, trying again: {}",
+                    "group {}: {}: no thread available for the listener, retrying: {}",
                     options.group(),
                     partition,
                     e.toString());
@@ -279,7 +279,7 @@ final class PartitionIntake {
             gone = true;
             threads.after(Duration.ZERO, onGone); // not here, perhaps under this intake's lock
         }
-        LOG.warn("group {}: {}: receiving failed, trying again: {}", options.group(), partition, failure.summary());
+        LOG.warn("group {}: {}: receive failed, retrying: {}", options.group(), partition, failure.summary());
         Duration advised = Duration.ofMillis(failure.retryAfterMs());
         threads.after(advised.compareTo(AFTER_FAILURE) > 0 ? advised : AFTER_FAILURE, this::receiveMore);
     }
@@ -336,7 +336,7 @@ final class PartitionIntake {
     /** Tells the broker that a suspect is begun; false if its lease turns out to be lost. */
     private boolean announceAlone(HeldMessage suspect) {
         LOG.warn(
-                "group {}: {}: {} is processed alone, since consumers that held it have stopped responding repeatedly",
+                "group {}: {}: {} is processed in isolation because consumers holding it repeatedly" + " stopped responding",
                 options.group(),
                 partition,
                 suspect.message().id());
@@ -366,10 +366,10 @@ final class PartitionIntake {
             result = said == null ? result : said;
         } catch (RuntimeException e) {
             thrown = Failure.thrown(e);
-            LOG.warn("group {}: {}: the listener threw at {}", options.group(), partition, ids(mine), e);
+            LOG.warn("group {}: {}: the listener threw an exception for {}", options.group(), partition, ids(mine), e);
         } catch (Error e) {
             thrown = Failure.thrown(e);
-            LOG.error("group {}: {}: the listener threw at {}", options.group(), partition, ids(mine), e);
+            LOG.error("group {}: {}: the listener threw an exception for {}", options.group(), partition, ids(mine), e);
             throw e;
         } finally {
             for (HeldMessage message : mine) {
@@ -524,7 +524,7 @@ final class PartitionIntake {
         if (end(mine, new Failure(null, false, why))) {
             counters.overdue.increment();
             LOG.warn(
-                    "group {}: {}: {} comes again: {}",
+                    "group {}: {}: {} will be redelivered: {}",
                     options.group(),
                     partition,
                     mine.message().id(),

@@ -237,7 +237,7 @@ final class PartitionReader {
     synchronized void poll(List<MessageView> out, int max, long maxBytes) {
         // Here and not when it is heard: who commits between two polls means the topic that the first one read.
         if (failure != null && failure.code() == FailureCode.FENCED && onlyTopic == ANY_TOPIC) {
-            LOG.warn("{}: the topic was deleted and made anew, which is read from its beginning", partition);
+            LOG.warn("{}: the topic was deleted and recreated; reading it from the beginning", partition);
             seek(0);
         }
         if (failure != null && isPlaceLost(failure)) {
@@ -297,7 +297,7 @@ final class PartitionReader {
     /** Bytes may be damaged on the way: read once more before giving up. */
     private void damaged(BatchRef ref, MalformedException e) {
         boolean again = damagedOnce;
-        LOG.warn("{}: the batch at offset {} came damaged: {}", partition, ref.getBaseOffset(), e.getMessage());
+        LOG.warn("{}: the batch at offset {} is corrupt: {}", partition, ref.getBaseOffset(), e.getMessage());
         long marked = mark;
         readFrom(position);
         mark = marked;
@@ -305,7 +305,7 @@ final class PartitionReader {
         if (again) {
             failure = RequestException.local(
                     FailureCode.CORRUPT_BATCH,
-                    partition + ": the batch at offset " + ref.getBaseOffset() + " is damaged: " + e.getMessage());
+                    partition + ": the batch at offset " + ref.getBaseOffset() + " is corrupt: " + e.getMessage());
         }
     }
 }

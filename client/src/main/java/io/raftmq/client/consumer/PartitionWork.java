@@ -112,9 +112,9 @@ final class PartitionWork {
         try {
             listeners.execute(() -> consume(batch));
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} messages are left to whoever comes next: the consumer is closing", batch.size());
+            LOG.debug("the consumer is closing; {} messages are left for the partition's next owner", batch.size());
         } catch (OutOfMemoryError e) {
-            LOG.warn("group {}: no thread for the listener, trying again: {}", options.group(), e.toString());
+            LOG.warn("group {}: no thread available for the listener, retrying: {}", options.group(), e.toString());
             threads.after(AFTER_FAILURE, () -> hand(batch));
         }
     }
@@ -140,10 +140,10 @@ final class PartitionWork {
             result = said == null ? result : said;
         } catch (RuntimeException e) {
             thrown = Failure.thrown(e);
-            LOG.warn("group {}: the listener threw at {}", options.group(), views.get(0), e);
+            LOG.warn("group {}: the listener threw an exception for {}", options.group(), views.get(0), e);
         } catch (Error e) {
             thrown = Failure.thrown(e);
-            LOG.error("group {}: the listener threw at {}", options.group(), views.get(0), e);
+            LOG.error("group {}: the listener threw an exception for {}", options.group(), views.get(0), e);
             throw e;
         } finally {
             for (int i = 0; i < batch.size(); i++) {
@@ -173,7 +173,7 @@ final class PartitionWork {
     private void passOver(ReadMessage message, Failure failure) {
         counters.passedOver.increment();
         LOG.warn(
-                "group {}: {} is passed over after attempt {}{}{}",
+                "group {}: {} is skipped after attempt {}{}{}",
                 options.group(),
                 message.view(),
                 message.attempt(),

@@ -73,14 +73,14 @@ final class Renewals {
                     if (answer.getResultsCount() == runs.size()) {
                         apply(runs, answer, byOffset, deadline);
                     } else {
-                        failed(byOffset, "the answer does not fit the request");
+                        failed(byOffset, "the response does not match the request");
                     }
                 },
                 failure -> failed(byOffset, failure.summary())));
     }
 
     private void failed(Map<Long, HeldMessage> messages, String why) {
-        LOG.warn("{}: renewing the leases of {} messages failed, trying again: {}", partition, messages.size(), why);
+        LOG.warn("{}: renewing the leases of {} messages failed, retrying: {}", partition, messages.size(), why);
         later(messages);
     }
 
@@ -114,7 +114,7 @@ final class Renewals {
         }
         if (refused > 0) {
             LOG.warn(
-                    "{}: the leases of {} messages were not renewed, they may be delivered again: {}",
+                    "{}: the leases of {} messages were not renewed; they may be redelivered: {}",
                     partition,
                     refused,
                     ErrorCode.of(refusal));

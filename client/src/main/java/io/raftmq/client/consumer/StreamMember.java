@@ -190,12 +190,12 @@ final class StreamMember {
             reader.seek(
                     offsets.list(partition.partition(), StartFrom.earliest()).getOffset());
             LOG.warn(
-                    "{}: offset {} is not retained any more, going on at {}",
+                    "{}: offset {} is past retention, continuing at {}",
                     partition.partition(),
                     from,
                     reader.position());
         } else if (failure.retry() != Retry.NEVER) {
-            LOG.warn("{}: cannot be read at the moment, trying on: {}", partition.partition(), failure.summary());
+            LOG.warn("{}: read failed, retrying: {}", partition.partition(), failure.summary());
             reader.goOn();
         } else if (sofar.isEmpty()) {
             throw failure.toPublic(false, partition.partition() + ": ");

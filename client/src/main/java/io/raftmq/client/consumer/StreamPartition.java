@@ -118,7 +118,7 @@ final class StreamPartition {
             }
         }
         if (failure.retry() == Retry.NEVER && failure.code() != FailureCode.POSITION_RESET) {
-            LOG.warn("{}: cannot be taken over, trying on: {}", partition, failure.summary());
+            LOG.warn("{}: could not take ownership, retrying: {}", partition, failure.summary());
         }
         threads.after(AGAIN_AFTER, this::take);
     }
@@ -159,7 +159,7 @@ final class StreamPartition {
         // Without a reader it is over, or is being taken already: a commit and a fetch may both tell of one reset.
         if (reader != null) {
             stopReading();
-            LOG.info("{}: reading on from where the group stands", partition);
+            LOG.info("{}: resuming from the group's committed offset", partition);
             take();
         }
     }

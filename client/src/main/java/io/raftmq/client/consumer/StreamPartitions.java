@@ -203,7 +203,7 @@ final class StreamPartitions {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "group {}: not every position could be committed before it was given up: {}",
+                    "group {}: some offsets could not be committed before their partitions were released: {}",
                     options.group(),
                     e.toString());
         }

@@ -70,7 +70,7 @@ public final class StreamPushConsumer implements PushConsumer {
     }
 
     private static StreamConsumerOptions reading(PushConsumerOptions options) {
-        StreamMode mode = Objects.requireNonNull(options.mode().streamed(), "a shared group's members do not stream");
+        StreamMode mode = Objects.requireNonNull(options.mode().streamed(), "shared mode cannot be used with a stream consumer");
         StreamConsumerOptions.Builder reading = StreamConsumerOptions.builder(options.group())
                 .mode(mode)
                 .revision(options.revision())
@@ -91,7 +91,7 @@ public final class StreamPushConsumer implements PushConsumer {
 
     private synchronized void begin() {
         if (started || closed) {
-            throw new IllegalStateException("a push consumer is started once");
+            throw new IllegalStateException("a push consumer can be started only once");
         }
         member.join();
         driver.start();
@@ -107,7 +107,7 @@ public final class StreamPushConsumer implements PushConsumer {
                 } catch (RaftMqException e) {
                     LOG.warn("group {}: member {}: {}", options.group(), member.id(), e.toString());
                 } catch (RuntimeException | OutOfMemoryError e) {
-                    LOG.error("group {}: member {}: going on after a fault", options.group(), member.id(), e);
+                    LOG.error("group {}: member {}: continuing after an unexpected error", options.group(), member.id(), e);
                 }
                 var unused = signal.await(System.nanoTime() + TURN.toNanos());
             }
@@ -185,10 +185,10 @@ public final class StreamPushConsumer implements PushConsumer {
         }
         if (hung > 0 && !member.isPaused()) {
             LOG.warn(
-                    "group {}: member {} gives up its partitions while a listener hangs", options.group(), member.id());
+                    "group {}: member {} releases its partitions because a listener is stuck", options.group(), member.id());
             member.pause();
         } else if (hung == 0 && member.isPaused()) {
-            LOG.info("group {}: member {} comes back, its listeners have returned", options.group(), member.id());
+            LOG.info("group {}: member {} rejoins; its listeners have returned", options.group(), member.id());
             member.join();
         }
     }

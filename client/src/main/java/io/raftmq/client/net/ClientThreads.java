@@ -176,7 +176,7 @@ public final class ClientThreads implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("client {}: a callback threw", owner, e);
+                LOG.error("client {}: a callback threw an exception", owner, e);
             }
         };
     }
@@ -197,7 +197,7 @@ public final class ClientThreads implements AutoCloseable {
         callbacks.shutdown();
         try {
             if (!callbacks.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("client {}: callbacks still run {} s after closing", owner, CLOSE_WAIT_SECONDS);
+                LOG.warn("client {}: callbacks are still running {} s after close", owner, CLOSE_WAIT_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -29,7 +29,7 @@ public final class Completion {
                 }
             } catch (RuntimeException | Error e) {
                 // A fault of the client itself: nobody else would see it.
-                LOG.error("a step after a request failed", e);
+                LOG.error("a request's completion handler failed", e);
                 throw e;
             }
         });

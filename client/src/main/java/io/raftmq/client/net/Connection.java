@@ -122,7 +122,7 @@ final class Connection {
             admitted.decrementAndGet();
             call.fail(RequestException.local(
                     FailureCode.BUSY,
-                    options.maxInFlightRequests() + " requests to " + endpoint + " are unanswered already"));
+                    options.maxInFlightRequests() + " requests to " + endpoint + " are already in flight; retry later or raise maxInFlightRequests"));
             return call.future;
         }
         if (!threads.tryExecute(loop, () -> accept(call, timeout))) {
@@ -143,7 +143,7 @@ final class Connection {
                     refusal != null
                             ? refusal
                             : RequestException.connection(
-                                    endpoint + " could not be reached a moment ago", false, null));
+                                    endpoint + " could not be reached; waiting before reconnecting", false, null));
             return;
         }
         call.timeout(threads.after(timeout, () -> threads.tryExecute(loop, () -> expire(call, timeout))));
@@ -174,7 +174,7 @@ final class Connection {
         settle(
                 call,
                 RequestException.timedOut(
-                        endpoint + " did not answer " + call.api + " within " + timeout.toMillis() + " ms",
+                        endpoint + " did not respond to " + call.api + " within " + timeout.toMillis() + " ms",
                         call.isWritten()));
     }
 
@@ -182,8 +182,7 @@ final class Connection {
         if (call.nodeId != Connections.ANY_NODE && call.nodeId != peer.getNodeId()) {
             settle(
                     call,
-                    RequestException.noLeader(endpoint + " is node " + peer.getNodeId() + ", not node " + call.nodeId
-                            + "; if this lasts, check the addresses that the nodes advertise"));
+                    RequestException.noLeader(endpoint + " is node " + peer.getNodeId() + ", not node " + call.nodeId + "; if this persists, check the nodes' advertised addresses"));
         } else {
             write(call);
         }
@@ -281,7 +280,7 @@ final class Connection {
                         message -> greeted == channel
                                 ? askAtOnce(ApiKey.AUTHENTICATE, message, AuthenticateResponse.parser())
                                 : CompletableFuture.failedFuture(
-                                        RequestException.connection(endpoint + " is gone", false, null))),
+                                        RequestException.connection(endpoint + " is disconnected", false, null))),
                 done -> {
                     if (greeted == channel) {
                         ready();
@@ -347,8 +346,8 @@ final class Connection {
                     call.succeed(frame);
                 }
             } catch (MalformedException e) {
-                call.fail(RequestException.result(ErrorCode.MALFORMED.id(), endpoint + " answered: " + e.getMessage()));
-                closeChannel("it sent what cannot be parsed");
+                call.fail(RequestException.result(ErrorCode.MALFORMED.id(), endpoint + " sent a malformed response: " + e.getMessage()));
+                closeChannel("it sent a malformed frame");
             }
         } finally {
             frame.release();
@@ -401,7 +400,7 @@ final class Connection {
             case PING -> ping(now);
             case SUSPECT -> silences.silent(endpoint, hearing.sinceNanos());
             case GIVE_UP -> {
-                closeChannel("was silent for " + TimeUnit.NANOSECONDS.toMillis(now - hearing.sinceNanos()) + " ms");
+                closeChannel("did not respond for " + TimeUnit.NANOSECONDS.toMillis(now - hearing.sinceNanos()) + " ms");
                 return;
             }
             case NOTHING -> {}
@@ -440,7 +439,7 @@ final class Connection {
     void close() {
         threads.tryExecute(loop, () -> {
             state = State.CLOSED;
-            closeChannel("the client closes");
+            closeChannel("the client is closing");
             failAll(closed());
         });
     }

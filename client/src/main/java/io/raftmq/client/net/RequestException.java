@@ -63,9 +63,7 @@ public final class RequestException extends RuntimeException {
     public static RequestException forbiddenTopic(String topic) {
         return result(
                 ErrorCode.FORBIDDEN.id(),
-                "this user may neither send to topic " + topic
-                        + " nor receive from it; an administrator allows it with:" + " raftmq user alter USER --send "
-                        + topic + ", or --receive");
+                "this user may neither send to topic " + topic + " nor receive from it; an administrator can grant access with: raftmq user alter USER --send " + topic + ", or --receive");
     }
 
     /** The connection broke, or none came about. */
@@ -147,7 +145,7 @@ public final class RequestException extends RuntimeException {
                     failure);
         }
         return new RequestException(
-                FailureCode.INTERNAL, Retry.NEVER, 0, null, true, "a fault of the client: " + cause, cause);
+                FailureCode.INTERNAL, Retry.NEVER, 0, null, true, "internal client error: " + cause, cause);
     }
 
     public FailureCode code() {

@@ -214,7 +214,7 @@ public final class BatchingProducer implements Producer {
 
     private static RaftMqException tooLarge(int size, String limit) {
         return new RaftMqException(
-                FailureCode.MESSAGE_TOO_LARGE, false, false, "the message takes " + size + " bytes; " + limit);
+                FailureCode.MESSAGE_TOO_LARGE, false, false, "the message is " + size + " bytes; " + limit);
     }
 
     private static void refuseTooFar(Message message) {
@@ -302,7 +302,7 @@ public final class BatchingProducer implements Producer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RaftMqException(
-                    FailureCode.INTERRUPTED, true, true, "interrupted while the message was on its way", e);
+                    FailureCode.INTERRUPTED, true, true, "interrupted while the message was in flight", e);
         }
     }
 

@@ -50,7 +50,7 @@ final class PartitionChoice {
      */
     int choose(Message message, int partitions, int orderedPartitions) {
         if (message.partition() >= 0) {
-            return inRange(message.partition(), partitions, FailureCode.UNKNOWN_PARTITION, "was asked for");
+            return inRange(message.partition(), partitions, FailureCode.UNKNOWN_PARTITION, "was requested");
         }
         if (selector != null) {
             int chosen = selector.select(message, partitions);

@@ -83,7 +83,7 @@ final class PartitionLink {
         RequestException deleted = gone;
         return deleted != null && routes.cached(topic) == null
                 ? deleted
-                : RequestException.noLeader(this + " has no leader at the moment");
+                : RequestException.noLeader(this + " currently has no leader");
     }
 
     private void seek(@Nullable TopicRoute route) {

@@ -147,7 +147,7 @@ final class PartitionSender {
     /** What is in the queue is no longer its caller's to hear of: it is tried again soon. */
     private void later(OutOfMemoryError why) {
         if (!cramped) {
-            LOG.warn("producer {}: there is no memory to send with, {}; trying again", link, why.getMessage());
+            LOG.warn("producer {}: out of memory while sending, {}; retrying", link, why.getMessage());
         }
         cramped = true;
     }
@@ -217,7 +217,7 @@ final class PartitionSender {
         try {
             sent = link.send(to, batch.share(), timeout);
         } catch (OutOfMemoryError e) {
-            sent = CompletableFuture.failedFuture(RequestException.connection("no memory to send with", true, e));
+            sent = CompletableFuture.failedFuture(RequestException.connection("out of memory while sending", true, e));
         }
         Completion.then(
                 sent,
@@ -302,7 +302,7 @@ final class PartitionSender {
         verdict.failed().forEach(batch -> giveUp(batch, now));
         giveUpExpired(now);
         if (verdict.lossSeen()) {
-            LOG.warn("producer {}: the partition misses a batch that it had acknowledged; going on behind it", link);
+            LOG.warn("producer {}: data loss: an acknowledged batch is missing from the partition; continuing" + " after it", link);
         }
         if (verdict.newIdentity()) {
             forgetIdentity();
@@ -327,9 +327,9 @@ final class PartitionSender {
     private void giveUp(Batch batch, long nowNanos) {
         RequestException failure = batch.lastFailure();
         boolean late = batch.isExpired(nowNanos);
-        String context = late ? link + " did not take it within " + options.deliveryTimeout() + "; last: " : "";
+        String context = late ? link + " did not acknowledge the message within " + options.deliveryTimeout() + "; last error: " : "";
         RaftMqException told = failure == null
-                ? new RaftMqException(FailureCode.TIMED_OUT, true, false, context + "its turn never came")
+                ? new RaftMqException(FailureCode.TIMED_OUT, true, false, context + "the batch was never sent")
                 : failure.toPublic(batch.isOutcomeUnknown(), context);
         completions.failed(batch, told);
     }
@@ -490,7 +490,7 @@ final class PartitionSender {
         while (!queue.unresolved().isEmpty()) {
             completions.failed(
                     queue.unresolved().remove(),
-                    new RaftMqException(why.code(), false, true, "closed before the answer came from " + link));
+                    new RaftMqException(why.code(), false, true, "closed before " + link + " responded"));
         }
         while (queue.hasReady()) {
             completions.failed(queue.ready().remove(), why);

@@ -66,7 +66,7 @@ final class SendBuffer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RaftMqException(
-                    FailureCode.INTERRUPTED, true, false, "interrupted while waiting for room in the buffer", e);
+                    FailureCode.INTERRUPTED, true, false, "interrupted while waiting for buffer space", e);
         } finally {
             waiters.decrementAndGet();
             room.signal(); // there may be room for the next in line as well
@@ -79,9 +79,7 @@ final class SendBuffer {
                 FailureCode.BUFFER_FULL,
                 true,
                 false,
-                "no room in the producer's buffer within " + patience.toMillis() + " ms: " + bytes.get() + " of "
-                        + maxBytes + " bytes and " + messages.get() + " of " + maxMessages
-                        + " messages wait or are on their way");
+                "the producer's buffer is still full after " + patience.toMillis() + " ms: " + bytes.get() + " of " + maxBytes + " bytes and " + messages.get() + " of " + maxMessages + " messages are queued or in flight; send more slowly or enlarge the buffer");
     }
 
     /** What a send that does not wait is told. */

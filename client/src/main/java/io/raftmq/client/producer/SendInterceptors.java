@@ -33,7 +33,7 @@ final class SendInterceptors {
                     message = next;
                 } else {
                     LOG.warn(
-                            "an interceptor tried to send a message to {} in place of {}", next.topic(), given.topic());
+                            "an interceptor tried to send a message to {} instead of {}", next.topic(), given.topic());
                 }
             } catch (RuntimeException e) {
                 LOG.warn("an interceptor threw before a message was sent to {}", given.topic(), e);

@@ -36,7 +36,7 @@ final class PendingRequests {
         if (size.incrementAndGet() > bound) {
             size.decrementAndGet();
             throw new RaftMqException(
-                    FailureCode.BUSY, true, false, bound + " requests of this requester wait for a reply already");
+                    FailureCode.BUSY, true, false, bound + " requests are already waiting for a reply; retry later");
         }
         long number = numbers.incrementAndGet();
         waiting.put(number, request);

@@ -51,7 +51,7 @@ public final class TopicReplier implements Replier {
     private static ReplyAddress addressOf(MessageView request) {
         ReplyAddress address = ReplyAddress.of(request);
         if (address == null) {
-            throw new IllegalArgumentException(request + " is not a request: it names nobody to reply to");
+            throw new IllegalArgumentException(request + " is not a request: it has no reply address");
         }
         return address;
     }
@@ -66,7 +66,7 @@ public final class TopicReplier implements Replier {
                 }
                 return ConsumeResult.SUCCESS;
             } catch (Exception e) {
-                LOG.warn("{} was not answered and comes again", message, e);
+                LOG.warn("{} got no reply and will be redelivered", message, e);
                 return ConsumeResult.RETRY;
             }
         };
@@ -80,7 +80,7 @@ public final class TopicReplier implements Replier {
             if (!HOPELESS.contains(e.code())) {
                 throw e;
             }
-            LOG.warn("{} was handled, and its reply is dropped: {}", request, e.getMessage());
+            LOG.warn("{} was handled, but its reply is dropped: {}", request, e.getMessage());
         }
     }
 

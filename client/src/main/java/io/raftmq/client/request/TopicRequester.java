@@ -126,7 +126,7 @@ public final class TopicRequester implements Requester {
     private CompletableFuture<MessageView> asked(Message message, Duration timeout) {
         if (timeout.compareTo(LEAST_TIMEOUT) < 0 || timeout.compareTo(MOST_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
-                    "a timeout is " + LEAST_TIMEOUT + " to " + MOST_TIMEOUT + ", not " + timeout);
+                    "the timeout must be " + LEAST_TIMEOUT + " to " + MOST_TIMEOUT + ", not " + timeout);
         }
         CompletableFuture<MessageView> request = new CompletableFuture<>();
         long number;
@@ -161,7 +161,7 @@ public final class TopicRequester implements Requester {
     }
 
     private TopicPartition inbox() {
-        return Objects.requireNonNull(inbox, "not begun");
+        return Objects.requireNonNull(inbox, "not started");
     }
 
     private void fail(long number, Throwable why) {
@@ -178,7 +178,7 @@ public final class TopicRequester implements Requester {
                     FailureCode.TIMED_OUT,
                     true,
                     true,
-                    "no reply to the request of topic " + topic + " within " + timeout));
+                    "no reply to the request on topic " + topic + " within " + timeout));
         }
     }
 
@@ -190,10 +190,10 @@ public final class TopicRequester implements Requester {
                 if (closed || e.code() == FailureCode.CLOSED) {
                     return;
                 }
-                LOG.warn("replies in {} cannot be read at the moment: {}", inbox, e.getMessage());
+                LOG.warn("reading replies from {} failed, retrying: {}", inbox, e.getMessage());
                 rest();
             } catch (OutOfMemoryError e) {
-                LOG.warn("replies in {} cannot be read at the moment: {}", inbox, e.toString());
+                LOG.warn("reading replies from {} failed, retrying: {}", inbox, e.toString());
                 rest();
             }
         }

@@ -103,7 +103,7 @@ public final class LeaderCalls {
 
         void next() {
             if (!ask.wanted().getAsBoolean()) {
-                fail(RequestException.local(FailureCode.CLOSED, "it is closed"));
+                fail(RequestException.local(FailureCode.CLOSED, "the caller is closed"));
                 return;
             }
             TopicRoute route = routes.cached(ask.topic());
@@ -128,7 +128,7 @@ public final class LeaderCalls {
             Tie tie = ask.tie();
             if (tie != null && tie.topicUid() != route.uid()) {
                 RequestException gone = RequestException.local(
-                        tie.whenGone(), "topic " + ask.topic() + " was deleted, and another one has its name");
+                        tie.whenGone(), "topic " + ask.topic() + " was deleted and recreated");
                 if (tie.topicUid() < route.uid()) {
                     fail(gone);
                 } else { // told by a node that has not heard of it yet
@@ -144,8 +144,7 @@ public final class LeaderCalls {
             if (ask.partition() >= route.partitions().size()) {
                 fail(RequestException.local(
                         FailureCode.UNKNOWN_PARTITION,
-                        ask.topic() + " has " + route.partitions().size() + " partitions, so none of number "
-                                + ask.partition()));
+                        ask.topic() + " has " + route.partitions().size() + " partitions; partition " + ask.partition() + " does not exist"));
                 return;
             }
             Endpoint leader = routes.leader(route, ask.partition());

@@ -61,7 +61,7 @@ public final class RouteSearch {
 
     private static RequestException slow(String topic, Duration patience) {
         return RequestException.timedOut(
-                "no node told within " + patience + " where topic " + topic + " is; try again, or wait longer", false);
+                "no node returned the route of topic " + topic + " within " + patience + "; retry, or raise the timeout", false);
     }
 
     private static RequestException closed() {

@@ -191,7 +191,7 @@ public final class Routes {
      */
     public void silent(Endpoint node, long sinceNanos) {
         if (depositions.since(node, sinceNanos)) {
-            connections.abandon(node, sinceNanos, "is silent, and others lead in its place");
+            connections.abandon(node, sinceNanos, "is unresponsive, and its partitions have new leaders");
             return;
         }
         synchronized (this) {

@@ -275,7 +275,7 @@ final class NettyClient implements RaftMqClient {
         try {
             child.run();
         } catch (RuntimeException e) {
-            LOG.warn("client {}: one of its parts did not close in order", options.clientId(), e);
+            LOG.warn("client {}: a component did not close cleanly", options.clientId(), e);
         }
     }
 }

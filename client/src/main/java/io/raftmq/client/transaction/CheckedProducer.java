@@ -163,8 +163,7 @@ public final class CheckedProducer implements TransactionProducer {
                 FailureCode.TIMED_OUT,
                 true,
                 false,
-                "storing took " + taken.toMillis() + " ms, and after " + options.firstCheck()
-                        + " the messages are asked about: nothing was run, and they are rolled back");
+                "storing the half messages took " + taken.toMillis() + " ms, but transaction checks start after " + options.firstCheck() + ": the local transaction was not run, and the messages are rolled back");
     }
 
     private static TransactionResult end(Transaction transaction, TransactionDecision decision) {
@@ -186,14 +185,14 @@ public final class CheckedProducer implements TransactionProducer {
 
     private HalfTransaction store(List<Message> messages) {
         if (closed) {
-            throw new RaftMqException(FailureCode.CLOSED, false, false, "the producer of transactions is closed");
+            throw new RaftMqException(FailureCode.CLOSED, false, false, "the transaction producer is closed");
         }
         if (messages.isEmpty() || messages.size() > MOST_MESSAGES) {
-            throw new IllegalArgumentException("a transaction has 1 to " + MOST_MESSAGES + " messages");
+            throw new IllegalArgumentException("a transaction must have 1 to " + MOST_MESSAGES + " messages");
         }
         for (Message message : messages) {
             if (message.deliverAt() != null) {
-                throw new IllegalArgumentException("a message of a transaction has no time of delivery: " + message);
+                throw new IllegalArgumentException("a transactional message cannot have a delivery time: " + message);
             }
             topics.add(message.topic());
         }
@@ -211,7 +210,7 @@ public final class CheckedProducer implements TransactionProducer {
                         FailureCode.INTERNAL,
                         false,
                         true,
-                        "a message is stored and its id is forgotten; it is asked about");
+                        "a half message was stored but its id is no longer known; a transaction check will resolve it");
             } else if (receipt != null) {
                 stored.add(new Half(receipt.messageId(), messages.get(i)));
             } else if (failure == null) {

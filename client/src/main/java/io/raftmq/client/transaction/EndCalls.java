@@ -122,7 +122,7 @@ final class EndCalls {
         private void settle(List<Waiting> batch, EndTransactionResponse answer) {
             if (answer.getResultsCount() != batch.size()) {
                 RequestException odd =
-                        RequestException.connection(partition + ": the answer does not fit the request", true, null);
+                        RequestException.connection(partition + ": the response does not match the request", true, null);
                 batch.forEach(each -> each.result.completeExceptionally(odd));
                 return;
             }

@@ -33,8 +33,8 @@ public final class Endings {
                 "it was " + decided(ended) + " by " + by(ended.getBy()) + " at "
                         + Instant.ofEpochMilli(ended.getTimeMs());
             case UNKNOWN_TRANSACTION ->
-                "this producer group has no such transaction there: it was decided and is forgotten, or never was";
-            case STALE_CHECK -> "the group was asked anew before this answer came";
+                "not found for this producer group: it was resolved and has expired, or never existed";
+            case STALE_CHECK -> "a newer transaction check was issued before this response arrived";
             default -> wire.toString();
         };
         return new RaftMqException(FailureCode.valueOf(wire.name()), false, false, "transaction " + id + ": " + why);
@@ -49,7 +49,7 @@ public final class Endings {
     private static String by(TransactionDecider decider) {
         return switch (decider) {
             case DECIDED_BY_PRODUCER -> "its producer";
-            case DECIDED_BY_CHECK -> "a producer that was asked";
+            case DECIDED_BY_CHECK -> "a transaction check";
             case DECIDED_BY_OPERATOR -> "an operator";
             case DECIDED_BY_TIMEOUT -> "its timeout";
             case UNRECOGNIZED -> "somebody";

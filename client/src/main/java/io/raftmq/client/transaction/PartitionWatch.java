@@ -122,7 +122,7 @@ final class PartitionWatch {
 
     private void failed(RequestException failure) {
         if (!stopped) {
-            LOG.debug("{}: questions cannot be asked for at the moment: {}", partition, failure.summary());
+            LOG.debug("{}: polling for transaction checks failed: {}", partition, failure.summary());
             again(failure.code() == FailureCode.UNKNOWN_TOPIC ? WHILE_UNKNOWN : AFTER_FAILURE);
         }
     }
@@ -146,7 +146,7 @@ final class PartitionWatch {
                 asked.add(question(uid, check, batches));
             }
         } catch (MalformedException | IndexOutOfBoundsException e) {
-            LOG.warn("{}: questions came damaged; they are asked again later: {}", partition, e.getMessage());
+            LOG.warn("{}: received corrupt transaction checks; they are repeated later: {}", partition, e.getMessage());
         }
         return asked;
     }

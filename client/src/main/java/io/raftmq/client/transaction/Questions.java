@@ -69,7 +69,7 @@ final class Questions implements AutoCloseable {
             return CompletableFuture.completedFuture(null); // closed: another producer will be asked
         } catch (OutOfMemoryError e) {
             LOG.warn(
-                    "transaction {}: no thread for the checker; it is asked again later: {}",
+                    "transaction {}: no thread available for the checker; the check is repeated later: {}",
                     question.id(),
                     e.toString());
             return CompletableFuture.completedFuture(null);
@@ -85,7 +85,7 @@ final class Questions implements AutoCloseable {
         }
         Timeout overdue = timer.after(patience, () -> {
             LOG.warn(
-                    "transaction {}: the checker has not returned after {}; others are asked about meanwhile",
+                    "transaction {}: the checker has not returned after {}; other checks continue",
                     id,
                     patience);
             hung.complete(null);
@@ -94,7 +94,7 @@ final class Questions implements AutoCloseable {
             TransactionDecision decision = checker.check(question);
             return decision == null ? TransactionDecision.UNKNOWN : decision;
         } catch (Throwable e) { // an Error says no more about the transaction than an Exception
-            LOG.warn("transaction {}: the checker failed; it is asked again later", id, e);
+            LOG.warn("transaction {}: the checker failed; the check is repeated later", id, e);
             return TransactionDecision.UNKNOWN;
         } finally {
             checking.remove(id);
@@ -129,7 +129,7 @@ final class Questions implements AutoCloseable {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("checkers still run {} s after closing", CLOSE_WAIT_SECONDS);
+                LOG.warn("transaction checkers are still running {} s after close", CLOSE_WAIT_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -98,7 +98,7 @@ public record BatchHeader(
      */
     public static BatchHeader read(ByteBuffer buffer, int at) {
         if (buffer.limit() - at < SIZE) {
-            throw new MalformedException("a batch is at least " + SIZE + " bytes, not " + (buffer.limit() - at));
+            throw new MalformedException("a batch must be at least " + SIZE + " bytes, not " + (buffer.limit() - at));
         }
         int length = buffer.getInt(at);
         if (length < SIZE - 4 || length > buffer.limit() - at - 4) {
@@ -106,7 +106,7 @@ public record BatchHeader(
         }
         int version = buffer.get(at + 8);
         if (version != VERSION) {
-            throw new MalformedException("batch format version " + version + "; this build reads " + VERSION);
+            throw new MalformedException("unsupported batch format version " + version + "; this build reads " + VERSION);
         }
         BatchHeader header = new BatchHeader(
                 length,
@@ -143,13 +143,13 @@ public record BatchHeader(
         }
         int most = kind().isHeld() ? MAX_HELD_COUNT : MAX_COUNT;
         if (count < 1 || count > most) {
-            throw new MalformedException("a batch of this kind holds 1 to " + most + " messages, not " + count);
+            throw new MalformedException("a batch of this kind must hold 1 to " + most + " messages, not " + count);
         }
         if (uncompressedSize < 0 || uncompressedSize > MAX_UNCOMPRESSED) {
             throw new MalformedException("uncompressed size " + uncompressedSize + " is out of range");
         }
         if (producerId < NO_PRODUCER || (producerId != NO_PRODUCER && (firstSequence < 0 || producerEpoch < 0))) {
-            throw new MalformedException("producer " + producerId + " with sequence " + firstSequence);
+            throw new MalformedException("invalid producer id " + producerId + " or sequence " + firstSequence);
         }
     }
 

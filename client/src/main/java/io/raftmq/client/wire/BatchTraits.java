@@ -79,7 +79,7 @@ public final class BatchTraits {
         int room = header.totalBytes() - BatchHeader.SIZE - LENGTH_BYTES;
         int length = room < 0 ? -1 : batch.getInt(at + BatchHeader.SIZE);
         if (length < 0 || length > room) {
-            throw new MalformedException("a traits section of " + length + " bytes where " + room + " remain");
+            throw new MalformedException("an attributes section of " + length + " bytes exceeds the remaining " + room + " bytes");
         }
         return length;
     }
@@ -88,8 +88,7 @@ public final class BatchTraits {
         boolean timed = header.kind() == BatchKind.TIMED;
         for (int slot = 0; slot < (timed ? header.count() : messages.size()); slot++) {
             if (get(slot).isTimed() != timed) {
-                throw new MalformedException("message " + slot + " of a batch of kind " + header.kind()
-                        + (timed ? " lacks a" : " has a") + " time of delivery");
+                throw new MalformedException("message " + slot + " of a batch of kind " + header.kind() + (timed ? " lacks a" : " has a") + " delivery time");
             }
         }
     }
@@ -117,7 +116,7 @@ public final class BatchTraits {
             messages.add(readOne(in));
         }
         if (in.hasRemaining()) {
-            throw new MalformedException(in.remaining() + " bytes behind the last message's traits");
+            throw new MalformedException(in.remaining() + " trailing bytes after the last message's attributes");
         }
         return of(messages);
     }
@@ -152,7 +151,7 @@ public final class BatchTraits {
                 return MessageTraits.PLAIN;
             }
             if ((mask & -32) != 0) {
-                throw new MalformedException("unknown traits " + mask + "; a newer client sent them");
+                throw new MalformedException("unknown message attributes " + mask + "; a newer client sent them");
             }
             return new MessageTraits(
                     (mask & TIMED) != 0 ? Varint.unzigzag(Varint.read(in)) : MessageRecord.UNSET,
@@ -162,7 +161,7 @@ public final class BatchTraits {
                     (mask & DEDUPE) != 0 ? in.getLong() : 0,
                     (mask & DEDUPE) != 0 ? in.getLong() : 0);
         } catch (java.nio.BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedException("a message's traits: " + e.getMessage());
+            throw new MalformedException("invalid message attributes: " + e.getMessage());
         }
     }
 

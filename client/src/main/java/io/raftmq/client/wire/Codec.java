@@ -55,7 +55,7 @@ final class Codec {
     static ByteBuffer decompress(int codec, ByteBuffer compressed, int size) {
         if (codec == BatchHeader.CODEC_NONE) {
             if (compressed.remaining() != size) {
-                throw new MalformedException("a messages section of " + compressed.remaining() + " bytes, not " + size);
+                throw new MalformedException("the messages section has " + compressed.remaining() + " bytes, expected " + size);
             }
             return compressed;
         }
@@ -72,7 +72,7 @@ final class Codec {
             throw new MalformedException("a messages section cannot be decompressed: " + e.getMessage());
         }
         if (length != size) {
-            throw new MalformedException("a messages section of " + length + " bytes, not " + size);
+            throw new MalformedException("the messages section has " + length + " bytes, expected " + size);
         }
         return ByteBuffer.wrap(section);
     }

@@ -2,116 +2,190 @@ package io.raftmq.client.wire;
 
 /** Why a request failed. The numbers are the wire's. {@link #retry()} says what a client does about it. */
 public enum ErrorCode {
-    /** The broker met a fault of its own; its log says which. */
+    /** An unexpected error occurred in the broker. The client retries; if it persists, check the node's log. */
     INTERNAL(1, Retry.SAME_PLACE),
-    /** The frame, its header or its payload breaks the format. */
+    /**
+     * The frame, its header or its payload violates the wire format. Check that the port is a RaftMQ client port and
+     * that no proxy alters the traffic.
+     */
     MALFORMED(2, Retry.NEVER),
-    /** This broker does not know the api; it is older than the client. */
+    /** The broker does not support this API because it is older than the client. Upgrade the broker. */
     UNKNOWN_API(3, Retry.NEVER),
-    /** The frame's format version is not spoken here. */
+    /** The broker does not support the frame's format version. Use compatible client and broker versions. */
     UNSUPPORTED_VERSION(4, Retry.NEVER),
-    /** The frame is above the broker's limit. */
+    /** The frame exceeds the broker's size limit. Send smaller messages or batches. */
     FRAME_TOO_LARGE(5, Retry.NEVER),
-    /** A queue or a quota is at its bound; wait for retry_after_ms. Nothing was done. */
+    /**
+     * Backpressure: a queue or quota is at its limit, and the request had no effect. The client retries after
+     * retry_after_ms; if it persists, reduce the load.
+     */
     BUSY(6, Retry.AFTER_WAIT),
-    /** The node is starting or stopping. Nothing was done. */
+    /** The node is starting or stopping, and the request had no effect. The client retries after a backoff. */
     NOT_READY(7, Retry.AFTER_WAIT),
-    /** The value of a field is out of range; the message says which. */
+    /** A field's value is invalid. Correct the field that the error message names. */
     INVALID_ARGUMENT(8, Retry.NEVER),
-    /** The operation did not complete in time; it may yet take effect. */
+    /**
+     * The operation did not complete in time and may still take effect. The client retries; if it persists, check that
+     * a quorum of replicas is healthy.
+     */
     TIMED_OUT(9, Retry.SAME_PLACE),
-    /** The node is not (any more) the partition's leader; the hint says who may be. Nothing was done unless outcome_unknown. */
+    /**
+     * The node is not the partition's leader; the response may name the current one. The request had no effect unless
+     * outcome_unknown is set. The client refreshes its route and retries.
+     */
     NOT_LEADER(10, Retry.REFRESH_ROUTE),
-    /** No node leads the metadata group, or this one does not know it. Nothing was done unless outcome_unknown. */
+    /**
+     * The metadata group has no leader, or this node does not know it. The request had no effect unless
+     * outcome_unknown is set. The client retries; if it persists, check that a quorum of metadata nodes is up.
+     */
     NOT_META_LEADER(11, Retry.REFRESH_ROUTE),
-    /** No topic of that name (or uid: it was deleted and perhaps created anew). */
+    /** The topic does not exist, or was deleted and recreated with a new uid. Check the name, or create the topic. */
     UNKNOWN_TOPIC(12, Retry.REFRESH_ROUTE),
-    /** The topic has no partition of that number. */
+    /** The topic has no partition with that number. Check the partition count with {@code raftmq topic describe}. */
     UNKNOWN_PARTITION(13, Retry.REFRESH_ROUTE),
-    /** No consumer group of that name. */
+    /** The consumer group does not exist. Check the name with {@code raftmq group list}. */
     UNKNOWN_GROUP(14, Retry.NEVER),
-    /** A topic of that name exists. */
+    /** A topic with that name already exists. Use it, or choose another name. */
     TOPIC_EXISTS(15, Retry.NEVER),
-    /** A name breaks the rules; the message gives them. */
+    /** A name is invalid. Choose one that follows the rules in the error message. */
     INVALID_NAME(16, Retry.NEVER),
-    /** A message is above the topic's max_message_bytes. */
+    /**
+     * A message exceeds the topic's max_message_bytes. Send a smaller message, or raise the limit with
+     * {@code raftmq topic alter}.
+     */
     MESSAGE_TOO_LARGE(17, Retry.NEVER),
-    /** A batch's CRC32C does not match: it was damaged on the way. Send it again. */
+    /**
+     * A batch's CRC32C does not match: it was corrupted in transit. The client resends it; if it persists, check the
+     * network and memory of both hosts.
+     */
     CORRUPT_BATCH(18, Retry.SAME_PLACE),
-    /** The batch's first sequence is beyond the next one expected: an earlier batch is missing. */
+    /**
+     * The batch's first sequence number is higher than expected, so an earlier batch is missing. Resend the earlier
+     * batches first; the Java producer manages sequence numbers itself.
+     */
     SEQUENCE_GAP(19, Retry.NEVER),
-    /** A newer producer has taken over this producer id. */
+    /** A newer producer epoch has taken over this producer id. Stop sending with the old epoch. */
     PRODUCER_FENCED(20, Retry.NEVER),
-    /** The partition has forgotten this producer id (idle too long); begin a new one. */
+    /** The partition has expired this producer id because it was idle too long. Start a new producer session. */
     UNKNOWN_PRODUCER(21, Retry.NEVER),
-    /** The offset is below the oldest retained or above the end. */
+    /**
+     * The offset is before the oldest retained message or after the end of the partition. Seek to a valid offset, or
+     * reset the group's offset.
+     */
     OFFSET_OUT_OF_RANGE(22, Retry.NEVER),
-    /** The stored bytes are damaged on this replica; they are not served and are being repaired. */
+    /**
+     * The stored data is corrupt on this replica; it is not served and is being repaired. The client retries; if it
+     * persists, run {@code raftmq node scrub} and check the disk.
+     */
     DAMAGED_DATA(23, Retry.AFTER_WAIT),
-    /** The disk is nearly full; sends are refused while reads go on. */
+    /**
+     * The disk is nearly full: sends are rejected, reads continue. Free disk space, shorten retention or move
+     * partitions to other nodes.
+     */
     DISK_FULL(24, Retry.AFTER_WAIT),
-    /** The lease is not (any more) the caller's. */
+    /**
+     * The consumer no longer holds the message's lease, so the message may be redelivered. Acknowledge sooner, or use
+     * a longer lease.
+     */
     LEASE_EXPIRED(25, Retry.NEVER),
-    /** Members of one group asked for different subscriptions; the message names both. */
+    /**
+     * Members of one consumer group requested different subscriptions; the error message names both. Use the same
+     * subscription on all members, or raise the revision to replace it.
+     */
     SUBSCRIPTION_CONFLICT(26, Retry.NEVER),
-    /** The subscription version is older than the partition's. */
+    /**
+     * The request's subscription version is older than the partition's. Register with the group again using its
+     * current subscription.
+     */
     STALE_SUBSCRIPTION(27, Retry.NEVER),
-    /** The epoch is older than the stored one: another owner has taken over. */
+    /** The request's epoch is older than the stored one: another owner has taken over. Stop acting as the owner. */
     FENCED(28, Retry.NEVER),
-    /** The cluster cannot place that many replicas, or a node is not known. */
+    /**
+     * The cluster cannot place that many replicas, or a named node is unknown. Lower the replica count, add nodes or
+     * correct the node ids.
+     */
     INVALID_PLACEMENT(29, Retry.NEVER),
-    /** No node of that id. */
+    /** No node has that id. Check the ids with {@code raftmq cluster describe}. */
     UNKNOWN_NODE(30, Retry.NEVER),
-    /** Another process runs under this node id. */
+    /** Another process is running with this node id. Stop it, or give this node a different id. */
     NODE_ID_IN_USE(31, Retry.NEVER),
-    /** The feature level asked for is beyond what every node can. */
+    /**
+     * The required feature level is not enabled, or not every node supports it. Upgrade all nodes, then raise it with
+     * {@code raftmq cluster alter --feature-level}.
+     */
     FEATURE_LEVEL(32, Retry.NEVER),
-    /** The group consumes in another mode. */
+    /** The consumer group uses a different consumption mode. Use a consumer of that mode, or another group. */
     WRONG_GROUP_MODE(33, Retry.NEVER),
-    /** The node takes only connections with TLS. */
+    /** The node accepts only TLS connections. Enable TLS in the client. */
     TLS_REQUIRED(34, Retry.NEVER),
-    /** A message is due more than a year ahead. */
+    /** A message's delivery time is more than a year ahead. Use an earlier time. */
     DELIVERY_TIME_TOO_FAR(40, Retry.NEVER),
-    /** The group's offset was moved by an operator: read it anew. */
+    /** An operator reset the group's offset. Fetch the committed offset again and resume from it. */
     POSITION_RESET(60, Retry.NEVER),
-    /** A consumer group of that name exists. */
+    /** A consumer group with that name already exists. Choose another name, or delete that group first. */
     GROUP_EXISTS(61, Retry.NEVER),
-    /** The claim was taken over by another, or is forgotten: its token does not count any more. */
+    /**
+     * The claim was taken over or has expired, so its token is no longer valid. Stop processing the key, or claim it
+     * again.
+     */
     CLAIM_LOST(65, Retry.NEVER),
-    /** A quota is used up; wait for retry_after_ms. Nothing was done. */
+    /**
+     * A quota is exhausted, and the request had no effect. The client retries after retry_after_ms; if it persists,
+     * reduce the rate or raise the quota.
+     */
     QUOTA_EXCEEDED(66, Retry.AFTER_WAIT),
-    /** A half message's dedupe key stands for a message that was stored before; nothing was done. */
+    /**
+     * A half message's dedupe key belongs to a message that is already stored; the request had no effect. Treat it as
+     * a duplicate, or use another key.
+     */
     DEDUPE_KEY_TAKEN(67, Retry.NEVER),
-    /** No such transaction, or one of another producer group, or one that was decided and forgotten. */
+    /**
+     * The transaction does not exist, belongs to another producer group, or was resolved and has expired. Check the id
+     * and the producer group.
+     */
     UNKNOWN_TRANSACTION(45, Retry.NEVER),
-    /** The opposite was decided about the transaction. */
+    /**
+     * The transaction was already resolved the opposite way, which is final. Reconcile the local transaction with that
+     * outcome.
+     */
     TRANSACTION_DECIDED(46, Retry.NEVER),
-    /** The answer is to a question that was asked anew since. */
+    /** The response is to a transaction check that a newer check has superseded. Respond to the newer check. */
     STALE_CHECK(47, Retry.NEVER),
-    /** A filter cannot be understood; the message says where and why. */
+    /** The filter expression is invalid. Correct it at the position that the error message gives. */
     BAD_FILTER(70, Retry.NEVER),
-    /** A member of the group has the message at the moment. */
+    /**
+     * A member of the group currently holds the message's lease. Retry after it is acknowledged or the lease expires.
+     */
     MESSAGE_LEASED(71, Retry.NEVER),
-    /** The message is not retained any more. */
+    /**
+     * The message is past retention and cannot be recovered. Increase the topic's retention to keep messages longer.
+     */
     MESSAGE_GONE(72, Retry.NEVER),
-    /** Who asks has not shown who he is, or his user was deleted or has another password now. */
+    /**
+     * The client has not authenticated, or its user was deleted or has a new password. Connect with valid credentials.
+     */
     UNAUTHENTICATED(75, Retry.NEVER),
-    /** The user may not do that; the message says what would allow it. Nothing was done. */
+    /**
+     * The user lacks a permission, and the request had no effect. Ask an administrator to grant the permission that
+     * the error message names.
+     */
     FORBIDDEN(76, Retry.NEVER),
-    /** No user of that name. */
+    /** The user does not exist. Check the name with {@code raftmq user list}. */
     UNKNOWN_USER(77, Retry.NEVER),
-    /** A user of that name exists. */
+    /**
+     * A user with that name already exists. Choose another name, or change the user with {@code raftmq user alter}.
+     */
     USER_EXISTS(78, Retry.NEVER);
 
     /** What a client does about a failure, before it gives up. */
     public enum Retry {
-        /** It would fail again. */
+        /** Do not retry: the request would fail again. */
         NEVER,
-        /** At once, at the same node. */
+        /** Retry immediately on the same node. */
         SAME_PLACE,
-        /** After learning the route anew (the hint first). */
+        /** Refresh the route, trying the leader hint first, then retry. */
         REFRESH_ROUTE,
-        /** After retry_after_ms, or the backoff. */
+        /** Retry after retry_after_ms, or after the retry backoff. */
         AFTER_WAIT
     }
 

@@ -114,12 +114,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         ErrorCode code = ErrorCode.MALFORMED;
         if (in.getByte(at + VERSION_AT) != Frame.VERSION) {
             code = ErrorCode.UNSUPPORTED_VERSION;
-            problem = "frame version " + in.getByte(at + VERSION_AT) + "; this build speaks " + Frame.VERSION;
+            problem = "unsupported frame version " + in.getByte(at + VERSION_AT) + "; this build uses " + Frame.VERSION;
         } else if (length > maxLength) {
             code = ErrorCode.FRAME_TOO_LARGE;
-            problem = "a frame of " + length + " bytes; the limit is " + maxLength;
+            problem = "a frame of " + length + " bytes is too large; the limit is " + maxLength;
         } else if (length < AFTER_LENGTH || headerLength < 0 || headerLength > length - AFTER_LENGTH) {
-            problem = "frame length " + length + " and header length " + headerLength + " contradict each other";
+            problem = "frame length " + length + " and header length " + headerLength + " are inconsistent";
         }
         if (problem != null) {
             throw giveUp(in, new BadFrameException(code, apiId, correlationId, problem));

@@ -26,7 +26,7 @@ public record Hash128(long high, long low) {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("this JVM does not provide SHA-256", e);
         }
     }
 }

@@ -57,7 +57,7 @@ public final class MessageHeads {
         Varint.read(section); // born time
         fieldsFrom = section.position();
         if (fieldsFrom > fieldsTo) {
-            throw new MalformedException("a message is longer than it says");
+            throw new MalformedException("a message exceeds its declared length");
         }
         return true;
     }

@@ -79,7 +79,7 @@ final class MessageReader {
             readNumber((int) field, in, length);
         }
         if (in.position() > end) {
-            throw new MalformedException("field " + field + " is longer than it says");
+            throw new MalformedException("field " + field + " exceeds its declared length");
         }
         in.position(end);
     }

@@ -19,7 +19,7 @@ public record MessageTraits(long deliverAtMs, long lane, int priority, long ttlM
 
     public MessageTraits {
         if (priority < 0 || priority > MAX_PRIORITY || (ttlMs != MessageRecord.UNSET && ttlMs < 1)) {
-            throw new IllegalArgumentException("priority " + priority + ", ttl " + ttlMs + " ms");
+            throw new IllegalArgumentException("invalid priority " + priority + " or ttl " + ttlMs + " ms");
         }
     }
 

@@ -76,7 +76,7 @@ public record OutboundFrame(
             out.flush();
         } catch (IOException e) {
             head.release();
-            throw new UncheckedIOException("a buffer of the header's own size is too small for it", e);
+            throw new UncheckedIOException("the header does not fit a buffer of its computed size", e);
         }
         return head.writerIndex(headLength);
     }

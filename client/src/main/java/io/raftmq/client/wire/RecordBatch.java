@@ -18,7 +18,7 @@ public record RecordBatch(BatchHeader header, List<MessageRecord> messages) {
         int at = buffer.position();
         BatchHeader header = BatchHeader.read(buffer, at);
         if (!header.crcMatches(buffer, at)) {
-            throw new MalformedException("the batch's CRC does not match: it was damaged");
+            throw new MalformedException("the batch is corrupt: its CRC does not match");
         }
         ByteBuffer section = section(buffer, at, header);
         List<MessageRecord> messages = new ArrayList<>(header.count());
@@ -29,7 +29,7 @@ public record RecordBatch(BatchHeader header, List<MessageRecord> messages) {
             bornHost = message.bornHost();
         }
         if (section.hasRemaining()) {
-            throw new MalformedException(section.remaining() + " bytes behind the batch's last message");
+            throw new MalformedException(section.remaining() + " trailing bytes after the batch's last message");
         }
         buffer.position(at + header.totalBytes());
         return new RecordBatch(header, messages);
@@ -49,7 +49,7 @@ public record RecordBatch(BatchHeader header, List<MessageRecord> messages) {
                 buffer.duplicate().limit(at + header.totalBytes()).position(messagesAt);
         if (header.uncompressedSize() < (long) header.count() * LEAST_MESSAGE) {
             throw new MalformedException(
-                    header.count() + " messages in a section of " + header.uncompressedSize() + " bytes");
+                    header.count() + " messages cannot fit in a section of " + header.uncompressedSize() + " bytes");
         }
         return Codec.decompress(header.codec(), compressed, header.uncompressedSize())
                 .slice();

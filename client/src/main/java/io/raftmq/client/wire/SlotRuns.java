@@ -42,7 +42,7 @@ public final class SlotRuns {
         for (int i = 0; i < runs.size(); i++) {
             int length = runs.get(i);
             if (length < 0 || length > count - at) {
-                throw new MalformedException("a run of " + length + " messages at " + at + " of " + count);
+                throw new MalformedException("invalid run of " + length + " messages at slot " + at + " of " + count);
             }
             if (i % 2 == 1) {
                 meant.set(at, at + length);

@@ -33,25 +33,25 @@ final class Varint {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             if (!in.hasRemaining()) {
-                throw new MalformedException("a number is cut off");
+                throw new MalformedException("a varint is truncated");
             }
             byte next = in.get();
             value |= (long) (next & 0x7F) << shift;
             if (next >= 0) {
                 if (shift == 63 && next > 1) {
-                    throw new MalformedException("a number has more than 64 bits");
+                    throw new MalformedException("a varint has more than 64 bits");
                 }
                 return value;
             }
         }
-        throw new MalformedException("a number has more than ten bytes");
+        throw new MalformedException("a varint has more than ten bytes");
     }
 
     /** A length that must fit into what remains of the buffer. */
     static int readLength(ByteBuffer in) {
         long length = read(in);
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("a length of " + length + " where " + in.remaining() + " bytes remain");
+            throw new MalformedException("a length of " + length + " exceeds the remaining " + in.remaining() + " bytes");
         }
         return (int) length;
     }

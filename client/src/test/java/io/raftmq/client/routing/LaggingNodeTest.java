@@ -122,7 +122,7 @@ class LaggingNodeTest {
                 .isInstanceOfSatisfying(RaftMqException.class, e -> {
                     assertThat(e.code()).isEqualTo(FailureCode.TIMED_OUT);
                     assertThat(e.outcomeUnknown()).isFalse();
-                    assertThat(e).hasMessageContaining("where topic t is");
+                    assertThat(e).hasMessageContaining("the route of topic t");
                 });
     }
 }

@@ -91,11 +91,11 @@ class BatchTraitsTest {
         ByteBuffer timed = build(BatchHeader.CODEC_NONE, message(null, 5_000, 0, MessageRecord.UNSET));
         assertThatThrownBy(() -> traits(timed.duplicate().putShort(10, (short) 1)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("has a time of delivery");
+                .hasMessageContaining("has a delivery time");
         ByteBuffer plain = build(BatchHeader.CODEC_NONE, MessageRecord.ofBody(1, new byte[0]));
         assertThatThrownBy(() -> traits(plain.duplicate().putShort(10, (short) 2)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("lacks a time of delivery");
+                .hasMessageContaining("lacks a delivery time");
         for (int attributes : new int[] {6, 16, 1 << 15}) {
             assertThatThrownBy(() -> traits(plain.duplicate().putShort(10, (short) attributes)))
                     .isInstanceOf(MalformedException.class);

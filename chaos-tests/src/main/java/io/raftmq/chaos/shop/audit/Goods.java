@@ -19,7 +19,7 @@ final class Goods {
             int direction = line.what() == What.RESERVED ? -1 : line.what() == What.RELEASED ? 1 : 0;
             line.units().forEach((product, units) -> {
                 if (shelves.merge(product, direction * units, Integer::sum) < 0) {
-                    found.add(product + ": fewer than none on the shelf after " + line.order());
+                    found.add(product + ": negative stock after " + line.order());
                 }
             });
         }
@@ -32,7 +32,7 @@ final class Goods {
             int gone = opening - shelves.getOrDefault(product, 0);
             int brought = delivered.getOrDefault(product, 0);
             if (gone != brought) {
-                found.add(product + ": " + gone + " pieces have left the shelf, " + brought + " were delivered");
+                found.add(product + ": " + gone + " units left the stock, " + brought + " were delivered");
             }
         });
         return found;

@@ -34,12 +34,11 @@ final class Money {
             long balance = balances.getOrDefault(customer, Plan.OPENING_BALANCE);
             long expected = Plan.OPENING_BALANCE - paid.getOrDefault(customer, 0L);
             if (balance != expected) {
-                found.add(customer + ": the account holds " + balance + " cents, by the orders it should hold "
-                        + expected);
+                found.add(customer + ": the account holds " + balance + " cents, but should hold " + expected + " according to the orders");
             }
         }
-        compare("the orders are paid with", till, total(paid), found);
-        compare("the vans delivered goods for", till, total(sums(books.delivery(), What.DELIVERED)), found);
+        compare("payments for orders total", till, total(paid), found);
+        compare("delivered goods total", till, total(sums(books.delivery(), What.DELIVERED)), found);
         return found;
     }
 

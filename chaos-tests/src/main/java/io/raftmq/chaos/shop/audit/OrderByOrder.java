@@ -52,7 +52,7 @@ final class OrderByOrder {
     private void follow(String order) {
         Line wanted = ordered.get(order);
         if (wanted == null) {
-            found.add(order + ": nobody ordered it");
+            found.add(order + ": unknown order");
             return;
         }
         same(order, "placed", wanted, placed.get(order));
@@ -68,7 +68,7 @@ final class OrderByOrder {
         long net = cents(charged.get(wanted.order())) - cents(refunded.get(wanted.order()));
         long due = isPaid ? plan.catalogue().total(wanted.units()) : 0;
         if (net != due) {
-            found.add(wanted.order() + ": payment kept " + net + " cents, the order is " + due);
+            found.add(wanted.order() + ": net payment is " + net + " cents, expected " + due);
         }
     }
 
@@ -100,7 +100,7 @@ final class OrderByOrder {
 
     private void absent(String order, String what, @Nullable Line line) {
         if (line != null) {
-            found.add(order + ": not paid, and " + what);
+            found.add(order + ": not paid, but " + what);
         }
     }
 

@@ -56,7 +56,7 @@ final class Orders implements AutoCloseable {
     synchronized Order pay(String id) {
         Order order = get(id);
         if (order.is(What.PLACED)) {
-            throw new IllegalStateException(id + " is paid before anybody was asked to pay for it");
+            throw new IllegalStateException(id + " was paid before payment was requested");
         }
         return order.is(What.RESERVED) ? step(order, What.PAID, "") : order;
     }

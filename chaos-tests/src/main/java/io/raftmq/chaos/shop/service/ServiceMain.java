@@ -28,7 +28,7 @@ public final class ServiceMain {
                             },
                             "end"));
             service.start();
-            LOG.info("{} works", args[0]);
+            LOG.info("{} is running", args[0]);
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
             die(args[0] + " was interrupted", e);

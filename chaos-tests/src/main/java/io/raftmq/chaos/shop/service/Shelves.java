@@ -42,7 +42,7 @@ final class Shelves implements AutoCloseable {
     synchronized void release(String order, Map<String, Integer> units) {
         What state = orders.get(order);
         if (state == null || state == What.SHIPPED) {
-            throw new IllegalStateException(order + " is to be released and is " + (state == null ? "unknown" : state));
+            throw new IllegalStateException(order + " cannot be released: its state is " + (state == null ? "unknown" : state));
         }
         if (state == What.RESERVED) {
             write(What.RELEASED, order, units);
@@ -56,7 +56,7 @@ final class Shelves implements AutoCloseable {
             write(What.SHIPPED, order, units);
         } else if (state != What.SHIPPED) {
             throw new IllegalStateException(
-                    order + " is to leave the house and is " + (state == null ? "unknown" : state));
+                    order + " cannot be shipped: its state is " + (state == null ? "unknown" : state));
         }
     }
 

@@ -34,7 +34,7 @@ class AuditTest {
     void theDayIsTold() {
         assertThat(Chronicle.of(planted.books()))
                 .startsWith("Closed {=8}; 4 refunds")
-                .endsWith("0 parcels came back and went out again.");
+                .endsWith("0 parcels were returned and sent again.");
     }
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ class AuditTest {
         tooMany.replaceAll((product, units) -> units + 1);
         planted.stock.add(0, new Line(What.RESERVED, "order-x", line.customer(), 0, tooMany, ""));
         planted.stock.add(1, new Line(What.RELEASED, "order-x", line.customer(), 0, tooMany, ""));
-        assertThat(Audit.of(plan, planted.books()).unbalanced()).anyMatch(found -> found.contains("fewer than none"));
+        assertThat(Audit.of(plan, planted.books()).unbalanced()).anyMatch(found -> found.contains("negative stock"));
     }
 
     @Test

@@ -48,7 +48,7 @@ class LedgersTest {
     void anOrderThatIsPaidIsNotClosed() {
         try (Orders orders = new Orders(path)) {
             orders.place(CHECKOUT, 300);
-            assertThatThrownBy(() -> orders.pay("order-1")).hasMessageContaining("before anybody was asked");
+            assertThatThrownBy(() -> orders.pay("order-1")).hasMessageContaining("before payment was requested");
             orders.reserve("order-1");
             orders.pay("order-1");
             assertThat(orders.close("order-1", "late").is(What.PAID)).isTrue();

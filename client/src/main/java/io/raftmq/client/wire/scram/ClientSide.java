@@ -40,8 +40,7 @@ public final class ClientSide {
         if (!iterations.matches("[0-9]{1,7}")
                 || Integer.parseInt(iterations) < Scram.LEAST_ITERATIONS
                 || Integer.parseInt(iterations) > Scram.MOST_ITERATIONS) {
-            throw new ScramException("the server asks for " + iterations + " iterations; " + Scram.LEAST_ITERATIONS
-                    + " to " + Scram.MOST_ITERATIONS + " are sound");
+            throw new ScramException("the server requests " + iterations + " iterations; the allowed range is " + Scram.LEAST_ITERATIONS + " to " + Scram.MOST_ITERATIONS);
         }
         challenge = message;
         return new Challenge(salt, Integer.parseInt(iterations), both);
@@ -61,7 +60,7 @@ public final class ClientSide {
     public void check(String message) throws ScramException {
         byte[] theirs = new Fields(message).takeBytes('v');
         if (signature.length == 0 || !MessageDigest.isEqual(signature, theirs)) {
-            throw new ScramException("the server does not know the password: it is not the one it says it is");
+            throw new ScramException("server authentication failed: the server does not know the password");
         }
     }
 }

@@ -56,7 +56,7 @@ public final class ClusterKey {
     public static List<char[]> read(Path file) throws IOException {
         refuseIfOpen(file);
         if (Files.size(file) > MOST_KEYS * MOST_CHARS) {
-            throw new FileSystemException(file + ": is too long for " + MOST_KEYS + " keys");
+            throw new FileSystemException(file + ": too long for a file of at most " + MOST_KEYS + " keys");
         }
         List<String> keys = new String(Files.readAllBytes(file), US_ASCII)
                 .lines()
@@ -64,8 +64,7 @@ public final class ClusterKey {
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (keys.isEmpty() || keys.size() > MOST_KEYS || !keys.stream().allMatch(ClusterKey::isKey)) {
-            throw new FileSystemException(file + ": a key is a line of " + LEAST_CHARS + " to " + MOST_CHARS
-                    + " printable characters without spaces; make one with: openssl rand -base64 48 | tr -d '\\n'");
+            throw new FileSystemException(file + ": a key must be a line of " + LEAST_CHARS + " to " + MOST_CHARS + " printable characters without spaces; generate one with: openssl rand -base64 48 | tr -d" + " '\\n'");
         }
         return keys.stream().map(String::toCharArray).toList();
     }
@@ -78,7 +77,7 @@ public final class ClusterKey {
 
     private static void refuseIfOpen(Path file) throws IOException {
         if (!Files.isReadable(file)) {
-            throw new FileSystemException(file + ": there is no such file, or it may not be read");
+            throw new FileSystemException(file + ": no such file, or it is not readable");
         }
         if (!file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return;
@@ -86,7 +85,7 @@ public final class ClusterKey {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
         if (permissions.contains(PosixFilePermission.OTHERS_READ)
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw new FileSystemException(file + ": everybody on this machine may read it; chmod 600 " + file);
+            throw new FileSystemException(file + ": the file is world-readable; run chmod 600 " + file);
         }
     }
 
@@ -108,7 +107,7 @@ public final class ClusterKey {
                 return login.answer(challenge, secret.salted());
             }
         }
-        throw new ScramException("it has another cluster key: access.key-file must hold the same on all nodes");
+        throw new ScramException("it has a different cluster key: access.key-file must hold the same key on all nodes");
     }
 
     /**

@@ -11,7 +11,7 @@ final class Fields {
 
     Fields(String message) throws ScramException {
         if (message.length() > MOST_CHARS) {
-            throw new ScramException("a message of more than " + MOST_CHARS + " characters");
+            throw new ScramException("a SCRAM message has more than " + MOST_CHARS + " characters");
         }
         parts = message.split(",", -1);
     }
@@ -19,7 +19,7 @@ final class Fields {
     /** The next part's value, which must have that name. */
     String take(char name) throws ScramException {
         if (next >= parts.length || !parts[next].startsWith(name + "=")) {
-            throw new ScramException("a message without " + name + "= in its place");
+            throw new ScramException("a SCRAM message lacks " + name + "= at the expected position");
         }
         return parts[next++].substring(2);
     }
@@ -35,7 +35,7 @@ final class Fields {
     /** The next part as it stands, which must be that. */
     void expect(String part) throws ScramException {
         if (next >= parts.length || !parts[next++].equals(part)) {
-            throw new ScramException("a message without \"" + part + "\" in its place");
+            throw new ScramException("a SCRAM message lacks \"" + part + "\" at the expected position");
         }
     }
 }

@@ -41,7 +41,7 @@ public final class Scram {
                     .generateSecret(spec)
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no PBKDF2 with SHA-256", e);
+            throw new IllegalStateException("this JVM does not provide PBKDF2 with SHA-256", e);
         } finally {
             spec.clearPassword();
             Arrays.fill(normal, '\0');
@@ -71,7 +71,7 @@ public final class Scram {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac.doFinal(text.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no HMAC with SHA-256", e);
+            throw new IllegalStateException("this JVM does not provide HMAC with SHA-256", e);
         }
     }
 
@@ -79,7 +79,7 @@ public final class Scram {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
+            throw new IllegalStateException("this JVM does not provide SHA-256", e);
         }
     }
 

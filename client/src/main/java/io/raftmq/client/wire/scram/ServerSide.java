@@ -38,7 +38,7 @@ public final class ServerSide {
         String user = fields.take('n');
         String theirs = fields.take('r');
         if (user.isEmpty() || theirs.isEmpty()) {
-            throw new ScramException("a login without a user or without a nonce");
+            throw new ScramException("the login lacks a user or a nonce");
         }
         return new ServerSide(user, verifiers.of(user), "n=" + user + ",r=" + theirs, theirs + own);
     }

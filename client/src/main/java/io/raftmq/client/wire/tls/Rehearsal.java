@@ -48,7 +48,7 @@ public final class Rehearsal {
         listening.beginHandshake();
         for (int step = 0; isBusy(calling) || isBusy(listening); step++) {
             if (step > MOST_STEPS) {
-                throw new SSLException("the handshake does not end");
+                throw new SSLException("the handshake does not complete");
             }
             step(calling, back, there);
             step(listening, there, back);

@@ -74,10 +74,10 @@ public final class RenewedIdentity extends X509ExtendedKeyManager {
                 Identity renewed = Identity.read(Integer.toString(++renewals), certificate, key);
                 identities = List.of(renewed, identities.get(0));
                 written = times;
-                LOG.info("TLS: {} was renewed, until {}", certificate, renewed.chain()[0].getNotAfter());
+                LOG.info("TLS: {} was renewed, valid until {}", certificate, renewed.chain()[0].getNotAfter());
             }
         } catch (IOException e) {
-            LOG.warn("TLS: goes on with the certificate it has, for {}", e.getMessage());
+            LOG.warn("TLS: keeping the current certificate: {}", e.getMessage());
         }
     }
 

@@ -25,17 +25,17 @@ public final class TlsTrouble {
             if (cause instanceof SslHandshakeTimeoutException) {
                 return null;
             } else if (cause instanceof NotSslRecordException) {
-                return "speaks no TLS on this port";
+                return "does not use TLS on this port";
             } else if (cause instanceof SSLException && said.contains(ALERT)) {
                 return refused(said.substring(said.indexOf(ALERT) + ALERT.length()));
             } else if (cause instanceof CertificateExpiredException) {
-                return "shows a certificate that has expired: " + said;
+                return "presented a certificate that has expired: " + said;
             } else if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-                handshake = "shows a certificate that is not signed by an authority trusted here: " + said;
+                handshake = "presented a certificate that is not signed by a trusted CA: " + said;
             } else if (cause instanceof CertificateException && said.startsWith("No ")) {
-                return "shows a certificate for other names than it was called by: " + said;
+                return "presented a certificate that does not match its host name: " + said;
             } else if (cause instanceof SSLHandshakeException && handshake == null) {
-                handshake = "does not come to terms over TLS: " + said;
+                handshake = "failed the TLS handshake: " + said;
             }
         }
         return handshake;
@@ -43,7 +43,7 @@ public final class TlsTrouble {
 
     private static String refused(String alert) {
         return alert.toLowerCase(Locale.ROOT).contains("certificate") || alert.contains("unknown_ca")
-                ? "demands a certificate of an authority it trusts, and was shown none or another: " + alert
-                : "refuses to speak TLS with this side: " + alert;
+                ? "requires a certificate signed by a CA it trusts, but got none or an untrusted one: " + alert
+                : "rejected the TLS handshake: " + alert;
     }
 }

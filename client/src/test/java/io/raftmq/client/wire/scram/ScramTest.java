@@ -56,7 +56,7 @@ class ScramTest {
                 client.first(), user -> new Verifier(verifier.salt(), 4_096, verifier.storedKey(), made));
         assertThat(thief.challenge()).isNotEqualTo(server.challenge());
         assertThatThrownBy(() -> client.check("v=" + Base64.getEncoder().encodeToString(new byte[32])))
-                .hasMessageContaining("not the one it says it is");
+                .hasMessageContaining("server authentication failed");
         client.check(proof);
     }
 
