@@ -108,7 +108,11 @@ class ClientTlsTest {
             assertThat(client.admin().describeCluster().nodes()).hasSize(1);
         }
         try (BrokerNode node = Nodes.start(Nodes.config(1, dir.resolve("plain"), Map.of()))) {
-            refused("127.0.0.1:" + node.clientPort(), trusting, FailureCode.TLS_FAILED, "does not use TLS on this port");
+            refused(
+                    "127.0.0.1:" + node.clientPort(),
+                    trusting,
+                    FailureCode.TLS_FAILED,
+                    "does not use TLS on this port");
         }
     }
 

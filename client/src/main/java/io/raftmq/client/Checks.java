@@ -57,7 +57,8 @@ final class Checks {
             return;
         }
         if (!isName(value) || value.equals(".") || value.equals("..")) {
-            throw broken(what + " must have 1 to 127 characters from a-z A-Z 0-9 _ . % - and must not be '.' or '..': '" + shortened(value) + "'");
+            throw broken(what + " must have 1 to 127 characters from a-z A-Z 0-9 _ . % - and must not be '.' or '..': '"
+                    + shortened(value) + "'");
         }
         lastName = value;
     }

@@ -84,7 +84,8 @@ public record ClientOptions(
         Checks.positive(adminTimeout, "adminTimeout");
         Checks.positive(heartbeatInterval, "heartbeatInterval");
         Checks.require(
-                silenceTimeout.compareTo(heartbeatInterval) > 0, "silenceTimeout must be longer than heartbeatInterval");
+                silenceTimeout.compareTo(heartbeatInterval) > 0,
+                "silenceTimeout must be longer than heartbeatInterval");
         Checks.positive(metadataMaxAge, "metadataMaxAge");
         Checks.positive(maxInFlightRequests, "maxInFlightRequests");
         Checks.positive(callbackThreads, "callbackThreads");

@@ -125,7 +125,8 @@ public record PushConsumerOptions(
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
         Checks.require(
-                (mode == PushMode.BROADCAST) == (member != null), "a member id is required in broadcast mode and not allowed in other modes");
+                (mode == PushMode.BROADCAST) == (member != null),
+                "a member id is required in broadcast mode and not allowed in other modes");
         Checks.between(attempts, 1, 1_000_000, "attempts");
         Checks.between(threads, 1, 10_000, "threads");
         if (lease != null) {

@@ -18,7 +18,9 @@ public record StartFrom(Kind kind, @Nullable Instant time) {
     }
 
     public StartFrom {
-        Checks.require((kind == Kind.TIME) == (time != null), "a time is required when starting from a time and not allowed otherwise");
+        Checks.require(
+                (kind == Kind.TIME) == (time != null),
+                "a time is required when starting from a time and not allowed otherwise");
     }
 
     /** The oldest retained message. */

@@ -50,7 +50,8 @@ public record StreamConsumerOptions(
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
         Checks.require(
-                (mode == StreamMode.BROADCAST) == (member != null), "a member id is required in broadcast mode and not allowed in other modes");
+                (mode == StreamMode.BROADCAST) == (member != null),
+                "a member id is required in broadcast mode and not allowed in other modes");
         Checks.require(revision >= 0, "the revision must not be negative");
         Checks.between(autoCommit, Duration.ZERO, Duration.ofHours(1), "autoCommit");
         Checks.between(maxPollInterval, Duration.ofSeconds(1), Duration.ofDays(7), "maxPollInterval");

@@ -12,7 +12,8 @@ import java.util.Optional;
  */
 public record TlsOptions(Optional<Path> authority, Optional<Path> certificate, Optional<Path> key) {
     public TlsOptions {
-        Checks.require(certificate.isPresent() == key.isPresent(), "a TLS certificate and its key must be set together");
+        Checks.require(
+                certificate.isPresent() == key.isPresent(), "a TLS certificate and its key must be set together");
     }
 
     /** Trusts brokers whose certificate was signed by one of the authorities that Java trusts. */

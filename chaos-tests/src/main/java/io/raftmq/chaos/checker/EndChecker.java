@@ -40,7 +40,9 @@ public final class EndChecker {
         if (before != null && e.end() < before.getValue()) {
             findings.add(
                     Kind.STALE_END,
-                    "partition " + e.partition() + " was reported" + byWhom + " to end at " + e.end() + ", requested at " + e.invoked() + " ns; " + before.getValue() + " was known at " + before.getKey() + " ns");
+                    "partition " + e.partition() + " was reported" + byWhom + " to end at " + e.end()
+                            + ", requested at " + e.invoked() + " ns; " + before.getValue() + " was known at "
+                            + before.getKey() + " ns");
         }
         learn(known, e.partition(), e.nanos(), e.end());
     }

@@ -60,9 +60,7 @@ final class LeaseChecker {
         boolean again = next.attempt() == before.attempt();
         if (next.attempt() < before.attempt() || isRepeat(before, next)) {
             findings.add(
-                    Kind.TOO_MANY_ATTEMPTS,
-                    next.stamp(),
-                    told(next) + " although " + told(before) + " came earlier");
+                    Kind.TOO_MANY_ATTEMPTS, next.stamp(), told(next) + " although " + told(before) + " came earlier");
         } else if (!again && next.nanos() > before.asked() && next.nanos() < before.asked() + heldNanos) {
             // (What was asked for later than the next attempt came is of a leader that does not know yet that it was
             // deposed.)
@@ -71,6 +69,7 @@ final class LeaseChecker {
     }
 
     private static String told(Delivered e) {
-        return e.stamp() + " was delivered to " + e.member() + " as attempt " + e.attempt() + " in term " + e.term() + ", requested at " + e.asked() + " and returned at " + e.nanos() + " ns,";
+        return e.stamp() + " was delivered to " + e.member() + " as attempt " + e.attempt() + " in term " + e.term()
+                + ", requested at " + e.asked() + " and returned at " + e.nanos() + " ns,";
     }
 }

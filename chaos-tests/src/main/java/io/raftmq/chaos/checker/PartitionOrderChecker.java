@@ -32,7 +32,8 @@ public final class PartitionOrderChecker {
         Stamp before = last.get(lane);
         if (before != null && stamp.sequence() < before.sequence()) {
             misordered.add(partition);
-            findings.add(Kind.MISORDERED, stamp, stamp + " at " + partition + "/" + offset + " is stored after " + before);
+            findings.add(
+                    Kind.MISORDERED, stamp, stamp + " at " + partition + "/" + offset + " is stored after " + before);
             return;
         }
         last.put(lane, stamp);

@@ -123,6 +123,7 @@ final class RegisterOrder {
                 next.add(answered.get(i));
             }
         }
-        return "of " + answered.size() + " responses, " + furthest.behind.cardinality() + " can be linearized, ending at version " + furthest.version + "; none of these can be next: " + next;
+        return "of " + answered.size() + " responses, " + furthest.behind.cardinality()
+                + " can be linearized, ending at version " + furthest.version + "; none of these can be next: " + next;
     }
 }

@@ -62,7 +62,8 @@ public final class SharedGroupChecker {
             findings.add(
                     Kind.REDELIVERED,
                     e.stamp(),
-                    e.stamp() + ", attempt " + e.attempt() + ", was requested at " + e.asked() + " ns, but its ack had been confirmed at " + acked + " ns");
+                    e.stamp() + ", attempt " + e.attempt() + ", was requested at " + e.asked()
+                            + " ns, but its ack had been confirmed at " + acked + " ns");
         }
     }
 

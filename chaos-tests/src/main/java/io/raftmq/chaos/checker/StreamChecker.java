@@ -61,7 +61,9 @@ public final class StreamChecker {
             findings.add(
                     Kind.OFFSET_WENT_BACK,
                     e.stamp(),
-                    "member " + e.member() + " started at " + e.partition() + "/" + e.offset() + ", requested at " + e.asked() + " ns; " + known.getValue() + " had been committed at " + known.getKey() + " ns");
+                    "member " + e.member() + " started at " + e.partition() + "/" + e.offset() + ", requested at "
+                            + e.asked() + " ns; " + known.getValue() + " had been committed at " + known.getKey()
+                            + " ns");
         }
     }
 

@@ -90,7 +90,8 @@ public final class BrokerProcess {
     /** Returns its exit code when it ends by itself. */
     public int awaitExit(Duration limit) {
         if (!endsWithin(limit)) {
-            throw new ClusterException("process " + pid() + " is still running after " + limit + "; its log:\n" + logTail());
+            throw new ClusterException(
+                    "process " + pid() + " is still running after " + limit + "; its log:\n" + logTail());
         }
         return process.exitValue();
     }

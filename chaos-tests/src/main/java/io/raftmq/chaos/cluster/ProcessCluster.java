@@ -156,7 +156,8 @@ public final class ProcessCluster implements Cluster {
                 READY,
                 () -> {
                     if (!process(node).alive() && !begunAnew(node)) {
-                        throw new ClusterException("node " + node + " has exited; its log:\n" + process(node).logTail());
+                        throw new ClusterException("node " + node + " has exited; its log:\n"
+                                + process(node).logTail());
                     }
                     return Health.ready(layout.node(node));
                 },

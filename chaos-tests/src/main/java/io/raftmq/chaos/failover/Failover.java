@@ -41,7 +41,8 @@ public final class Failover implements Callable<Integer> {
             names = "--partitions",
             paramLabel = "N",
             description = {
-                "Partition count; default 3. Each partition gets a message every N/rate seconds, the" + " shortest measurable gap",
+                "Partition count; default 3. Each partition gets a message every N/rate seconds, the"
+                        + " shortest measurable gap",
                 "than"
             })
     private int partitions = 3;
@@ -50,8 +51,8 @@ public final class Failover implements Callable<Integer> {
             names = "--losses",
             split = ",",
             paramLabel = "KIND",
-            description =
-                    "killed, frozen, isolated, mute (outbound traffic to peers is blocked), deaf (inbound is" + " blocked); default: all")
+            description = "killed, frozen, isolated, mute (outbound traffic to peers is blocked), deaf (inbound is"
+                    + " blocked); default: all")
     private List<String> losses =
             Arrays.stream(LeaderLoss.values()).map(LeaderLoss::text).toList();
 

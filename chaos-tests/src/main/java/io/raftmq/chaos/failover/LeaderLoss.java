@@ -77,6 +77,7 @@ public enum LeaderLoss {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown leader failure '" + text + "'; use one of " + Arrays.stream(values()).map(LeaderLoss::text).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown leader failure '" + text + "'; use one of "
+                        + Arrays.stream(values()).map(LeaderLoss::text).toList()));
     }
 }

@@ -42,8 +42,8 @@ public final class NodeDisk implements AutoCloseable {
 
     /** Makes an image and mounts it over the directory, which is made if need be and must be empty. */
     public static NodeDisk create(FileSystem kind, Path image, Path mountPoint) {
-        PowerSwitch power =
-                PowerSwitch.find().orElseThrow(() -> new MachineException("a simulated power cut requires python3 or perl"));
+        PowerSwitch power = PowerSwitch.find()
+                .orElseThrow(() -> new MachineException("a simulated power cut requires python3 or perl"));
         try {
             Files.createDirectories(mountPoint);
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {

@@ -34,7 +34,8 @@ final class BrokenDiskHand implements Hand {
         Deadline.await(
                 ENDED,
                 () -> !cluster.process(node).alive(),
-                () -> "node " + node + " to exit after its disk failed; its log:\n" + cluster.process(node).logTail());
+                () -> "node " + node + " to exit after its disk failed; its log:\n"
+                        + cluster.process(node).logTail());
         long millis = (System.nanoTime() - since) / 1_000_000;
         cluster.disk(node).powerOn();
         cluster.launch(node);

@@ -66,7 +66,9 @@ public record Capabilities(List<FaultKind> possible, Map<String, List<FaultKind>
         return switch (means) {
             case PROCESSES -> Optional.empty();
             case NETWORK ->
-                Network.available() ? Optional.empty() : Optional.of("this system does not allow network fault injection");
+                Network.available()
+                        ? Optional.empty()
+                        : Optional.of("this system does not allow network fault injection");
             case DISKS -> DiskProbe.missing(directory);
             case THROTTLE -> Throttle.missing().or(() -> DiskProbe.missing(directory));
             case CLOCKS ->

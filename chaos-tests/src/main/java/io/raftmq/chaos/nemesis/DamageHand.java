@@ -72,7 +72,8 @@ final class DamageHand implements Hand {
                     NodeStatus status = status(node);
                     return status.ready() && status.quarantined().isEmpty();
                 },
-                () -> "node " + node + " repaired; in quarantine: " + status(node).quarantined());
+                () -> "node " + node + " repaired; in quarantine: "
+                        + status(node).quarantined());
         awaitLeading(node);
         return Evidence.of(
                 true, up ? quarantined + " replicas were found corrupt" : "it did not start and was rebuilt");
@@ -88,7 +89,8 @@ final class DamageHand implements Hand {
                             || status(node).ready();
                     return up[0] || !cluster.process(node).alive();
                 },
-                () -> "node " + node + " up or exited; its log:\n" + cluster.process(node).logTail());
+                () -> "node " + node + " up or exited; its log:\n"
+                        + cluster.process(node).logTail());
         return up[0];
     }
 

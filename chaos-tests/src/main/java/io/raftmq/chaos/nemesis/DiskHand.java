@@ -34,7 +34,8 @@ final class DiskHand implements Hand {
         }
         throttle = disk.slow(cluster.process(node).pid(), WRITES_A_SECOND);
         slowSince = System.nanoTime();
-        return Evidence.of(true, disk.kind() + " of node " + node + " is limited to " + WRITES_A_SECOND + " writes per second");
+        return Evidence.of(
+                true, disk.kind() + " of node " + node + " is limited to " + WRITES_A_SECOND + " writes per second");
     }
 
     @Override
@@ -48,7 +49,8 @@ final class DiskHand implements Hand {
             boolean freed = beside.returns();
             evidence = Evidence.of(
                     held && freed,
-                    "a probe write " + (held ? "blocked until the fault ended" : "returned too early") + (freed ? "" : " and is still blocked"));
+                    "a probe write " + (held ? "blocked until the fault ended" : "returned too early")
+                            + (freed ? "" : " and is still blocked"));
         } else {
             long writes = Objects.requireNonNull(throttle, "begun").writes();
             double seconds = (System.nanoTime() - slowSince) / 1e9;

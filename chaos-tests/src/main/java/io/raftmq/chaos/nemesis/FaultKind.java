@@ -127,6 +127,7 @@ public enum FaultKind {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + text + "'; use one of " + Arrays.stream(values()).map(FaultKind::text).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + text + "'; use one of "
+                        + Arrays.stream(values()).map(FaultKind::text).toList()));
     }
 }

@@ -46,6 +46,7 @@ final class FullDiskHand implements Hand {
         cluster.awaitReady(node);
         return Evidence.of(
                 cluster.process(node).pid() == pid,
-                "the node kept running, ready " + (System.nanoTime() - freed) / 1_000_000 + " ms after space was freed");
+                "the node kept running, ready " + (System.nanoTime() - freed) / 1_000_000
+                        + " ms after space was freed");
     }
 }

@@ -117,7 +117,8 @@ final class Nodes {
 
     private void requireRunning(int node) {
         if (!cluster.process(node).alive()) {
-            throw new ClusterException("node " + node + " has exited; its log:\n" + cluster.process(node).logTail());
+            throw new ClusterException("node " + node + " has exited; its log:\n"
+                    + cluster.process(node).logTail());
         }
     }
 

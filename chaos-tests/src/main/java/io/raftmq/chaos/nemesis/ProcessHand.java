@@ -57,7 +57,8 @@ final class ProcessHand implements Hand {
     private Evidence pause(int node) {
         cluster.pause(node);
         boolean stopped = Evidence.within(STOPPED, () -> cluster.process(node).stopped());
-        return Evidence.of(stopped, "pid " + cluster.process(node).pid() + (stopped ? " is stopped" : " is still running"));
+        return Evidence.of(
+                stopped, "pid " + cluster.process(node).pid() + (stopped ? " is stopped" : " is still running"));
     }
 
     private Evidence kill(List<Integer> nodes) {

@@ -107,12 +107,15 @@ final class StorageFaults {
         StuckWrite beside = StuckWrite.begin(disk.directory());
         try {
             nodes.awaitServed();
-            nodes.await("node " + node + " transfers leadership of " + partition.group(), () -> partition.leader() != node);
+            nodes.await(
+                    "node " + node + " transfers leadership of " + partition.group(), () -> partition.leader() != node);
             FaultLog.Entry kill = partition.killLeader("while the disk of node " + node + " hung");
             nodes.launch(kill.node());
             nodes.awaitServed();
             kill.end();
-            hang.prove(!beside.returned(), "it led " + partition.group() + "; a probe write blocked until the fault ended");
+            hang.prove(
+                    !beside.returned(),
+                    "it led " + partition.group() + "; a probe write blocked until the fault ended");
         } finally {
             disk.thaw();
             impairments.restore(node);

@@ -18,6 +18,14 @@ final class HtmlPage {
     private HtmlPage() {}
 
     static String of(SoakIdentity identity, Totals totals, CharSequence sections) {
-        return "<!doctype html><html lang='en'><meta charset='utf-8'><title>RaftMQ under faults, seed " + identity.seed() + "</title><style>" + STYLE + "</style><h1>RaftMQ under faults</h1><p>Seed " + identity.seed() + ", " + identity.nodes() + " nodes.</p><p class='" + (totals.clean() ? "good" : "bad") + "'>" + Html.text(totals.line()) + "</p><p>" + Html.text(totals.details()) + "</p><p>In the charts, the blue line is operations per second and the orange line is the" + " maximum send latency in each second. Both use a square-root scale, with the maximum" + " shown at the left. Bands are faults (red: killed, yellow: frozen, blue: network, violet:" + " disk and clock, green: operator), with their numbers above.</p>" + sections + "</html>\n";
+        return "<!doctype html><html lang='en'><meta charset='utf-8'><title>RaftMQ under faults, seed "
+                + identity.seed() + "</title><style>" + STYLE + "</style><h1>RaftMQ under faults</h1><p>Seed "
+                + identity.seed() + ", " + identity.nodes() + " nodes.</p><p class='"
+                + (totals.clean() ? "good" : "bad") + "'>" + Html.text(totals.line()) + "</p><p>"
+                + Html.text(totals.details())
+                + "</p><p>In the charts, the blue line is operations per second and the orange line is the"
+                + " maximum send latency in each second. Both use a square-root scale, with the maximum"
+                + " shown at the left. Bands are faults (red: killed, yellow: frozen, blue: network, violet:"
+                + " disk and clock, green: operator), with their numbers above.</p>" + sections + "</html>\n";
     }
 }

@@ -26,8 +26,8 @@ final class HtmlSection {
         html.append(Chart.of(round));
         html.append("<table><tr><th>workload<th>succeeded<th>send p50<th>p99<th>max (ms)<th>anomalies</tr>");
         new TreeMap<>(round.traces()).forEach(this::workload);
-        html.append(
-                        "</table><table><tr><th>#<th>fault<th>nodes<th>duration<th>recovery from start<th>recovery" + " from end<th>longest time")
+        html.append("</table><table><tr><th>#<th>fault<th>nodes<th>duration<th>recovery from start<th>recovery"
+                        + " from end<th>longest time")
                 .append(" without an ack on a partition (ms)<th>sends<th>evidence</tr>");
         round.strikes().forEach(this::strike);
         html.append("</table>");

@@ -46,7 +46,8 @@ final class RoundFiles {
             SoakIdentity there = new SoakIdentity(
                     round.path(SEED).asLong(), round.path(NODES).asInt());
             if (!there.equals(identity) || !(round instanceof ObjectNode object)) {
-                throw new IllegalArgumentException(file + " belongs to another run, with seed " + there.seed() + " and " + there.nodes() + " nodes; use a different --report directory");
+                throw new IllegalArgumentException(file + " belongs to another run, with seed " + there.seed() + " and "
+                        + there.nodes() + " nodes; use a different --report directory");
             }
             rounds.put(round.path("round").asInt(), object);
         }

@@ -81,7 +81,8 @@ public final class Totals {
     public String details() {
         Map<String, Long> kinds = new TreeMap<>();
         kinds().forEach((kind, count) -> kinds.put(kind.text(), count));
-        return "faults by kind " + kinds + ", by active workload " + met() + ", frozen leaders that were queried " + oldLeadersAsked();
+        return "faults by kind " + kinds + ", by active workload " + met() + ", frozen leaders that were queried "
+                + oldLeadersAsked();
     }
 
     private Stream<FaultTally> counted() {

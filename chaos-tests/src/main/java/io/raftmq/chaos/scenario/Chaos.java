@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster, sends and consumes every kind of message, and injects faults on a" + " schedule derived from a",
+            "Starts a cluster, sends and consumes every kind of message, and injects faults on a"
+                    + " schedule derived from a",
             "seed. After each round, checkers verify the recorded history against the cluster's" + " guarantees."
         },
         footer = {
@@ -45,15 +46,22 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--minutes", paramLabel = "N", description = "Run time; default 20")
     private double minutes = 20;
 
-    @Option(names = "--seed", paramLabel = "S", description = "Random seed; repeats the fault schedule of the run that printed it")
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "Random seed; repeats the fault schedule of the run that printed it")
     private @Nullable Long seed;
 
     @Option(
             names = "--faults",
             split = ",",
             paramLabel = "KIND",
-            description =
-                    "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge," + " slow, transfer, rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error," + " disk-stall, disk-slow, clock, bit-flip; a kind listed twice occurs twice as often;" + " default: all of these that this machine supports. Or, on large logs: kill-leader," + " node-down, lagging-majority, node-lost, move-back, move-back-degraded, stale-voter," + " disk-replace, corrupt, disk-hang; 'replication' selects all of these")
+            description = "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge,"
+                    + " slow, transfer, rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error,"
+                    + " disk-stall, disk-slow, clock, bit-flip; a kind listed twice occurs twice as often;"
+                    + " default: all of these that this machine supports. Or, on large logs: kill-leader,"
+                    + " node-down, lagging-majority, node-lost, move-back, move-back-degraded, stale-voter,"
+                    + " disk-replace, corrupt, disk-hang; 'replication' selects all of these")
     private List<String> faults =
             FaultKind.basic().stream().map(FaultKind::text).toList();
 
@@ -65,7 +73,10 @@ public final class Chaos implements Callable<Integer> {
                     "log, group, stream, transaction, timer, lane, retry, claim, metadata; default: all, and with replication faults log and group")
     private @Nullable List<String> workload;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Cluster size, 3 to 9; default 3. Partition moves need 4")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Cluster size, 3 to 9; default 3. Partition moves need 4")
     private int nodes = 3;
 
     @Option(names = "--pace", paramLabel = "N", description = "Operations per second for each workload; default 60")
@@ -92,7 +103,8 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Directory for summary.json and report.html; default: a new directory. An interrupted run" + " resumes there, given the same --seed and --nodes")
+            description = "Directory for summary.json and report.html; default: a new directory. An interrupted run"
+                    + " resumes there, given the same --seed and --nodes")
     private @Nullable Path report;
 
     private final PrintStream out = System.out;
@@ -117,7 +129,8 @@ public final class Chaos implements Callable<Integer> {
             throw new IllegalArgumentException("--nodes must be 3 to " + ClusterLayout.MAX_NODES + ", not " + nodes);
         }
         if (pace < 1 || pace * roundMinutes > Round.MOST_PACE_MINUTES) {
-            throw new IllegalArgumentException("--pace times --round-minutes must be at most " + Round.MOST_PACE_MINUTES + ": a round's history is kept in memory");
+            throw new IllegalArgumentException("--pace times --round-minutes must be at most " + Round.MOST_PACE_MINUTES
+                    + ": a round's history is kept in memory");
         }
         long first = seed != null ? seed : ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         List<FaultKind> asked = askedFaults();
@@ -170,7 +183,8 @@ public final class Chaos implements Callable<Integer> {
         Capabilities capabilities = Capabilities.probe(asked, nodes, directory.resolve("probe"));
         capabilities
                 .leftOut()
-                .forEach((why, kinds) -> say("skipped: " + kinds.stream().map(FaultKind::text).collect(Collectors.joining(", ")) + ": " + why));
+                .forEach((why, kinds) -> say("skipped: "
+                        + kinds.stream().map(FaultKind::text).collect(Collectors.joining(", ")) + ": " + why));
         return capabilities.possible();
     }
 

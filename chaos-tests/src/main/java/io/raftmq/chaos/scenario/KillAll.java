@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
         name = "kill-all",
         mixinStandardHelpOptions = true,
         description = "Repeatedly kills all three nodes at once with kill -9 under load, then restarts them.",
-        footer = {"", "The last line is: rounds=N lost=0 duplicated=0 misordered=0", "Exits with status 0 if all guarantees held."
+        footer = {
+            "",
+            "The last line is: rounds=N lost=0 duplicated=0 misordered=0",
+            "Exits with status 0 if all guarantees held."
         })
 public final class KillAll implements Callable<Integer> {
     private static final int NODES = 3;

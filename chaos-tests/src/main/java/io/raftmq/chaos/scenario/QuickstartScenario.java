@@ -46,7 +46,8 @@ final class QuickstartScenario {
     Verdict run() throws Exception {
         try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
             Topics.create(client, TOPIC, PARTITIONS);
-            console.say("Topic " + TOPIC + ": " + PARTITIONS + " partitions, 3 replicas each. Sending " + lines.count() + " lines while a consumer group reads them.");
+            console.say("Topic " + TOPIC + ": " + PARTITIONS + " partitions, 3 replicas each. Sending " + lines.count()
+                    + " lines while a consumer group reads them.");
             PushConsumerOptions group = PushConsumerOptions.builder(GROUP)
                     .subscribe(TOPIC)
                     .startFrom(StartFrom.earliest())
@@ -108,7 +109,8 @@ final class QuickstartScenario {
         if (!process.destroyForcibly()) {
             throw new ClusterException("node " + victim.node() + " could not be killed");
         }
-        console.say("kill -9 of node " + victim.node() + ", leader of partitions " + victim.partitions() + ", after " + sender.position() + " of " + lines.count() + " sends, " + inFlight + " of them in flight to it.");
+        console.say("kill -9 of node " + victim.node() + ", leader of partitions " + victim.partitions() + ", after "
+                + sender.position() + " of " + lines.count() + " sends, " + inFlight + " of them in flight to it.");
     }
 
     private void awaitGroup() {

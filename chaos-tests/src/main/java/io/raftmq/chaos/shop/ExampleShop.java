@@ -21,13 +21,15 @@ import picocli.CommandLine.ParameterException;
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description = {
-            "Runs a shop of six processes (cart, order, payment, stock and two for delivery) on a" + " three-node cluster",
+            "Runs a shop of six processes (cart, order, payment, stock and two for delivery) on a"
+                    + " three-node cluster",
             "while leaders and services are killed with kill -9. At the end, its books must balance to" + " the cent."
         },
         footer = {
             "",
             "The last line is: orders=N paid=N closed=N delivered=N unbalanced=0",
-            "Exits with status 0 if every order was paid or closed, every paid one delivered, and all" + " books agree; 1 if not,",
+            "Exits with status 0 if every order was paid or closed, every paid one delivered, and all"
+                    + " books agree; 1 if not,",
             "2 on a usage error."
         })
 public final class ExampleShop implements Callable<Integer> {
@@ -37,7 +39,9 @@ public final class ExampleShop implements Callable<Integer> {
     @Option(names = "--orders", description = "Number of checkouts, placed at 10 per second")
     private int orders = 500;
 
-    @Option(names = "--kills", description = "Leaders to kill, one at a time; the same number of services is killed too")
+    @Option(
+            names = "--kills",
+            description = "Leaders to kill, one at a time; the same number of services is killed too")
     private int kills = 3;
 
     @Option(names = "--seed", description = "Random seed for prices, customers and payment behavior")
@@ -61,7 +65,8 @@ public final class ExampleShop implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (orders < 1 || orders > 99_999 || kills < 0) {
-            throw new ParameterException(new CommandLine(this), "--orders must be 1 to 99999, and --kills must not be negative");
+            throw new ParameterException(
+                    new CommandLine(this), "--orders must be 1 to 99999, and --kills must not be negative");
         }
         Path directory = Files.createTempDirectory("raftmq-example-shop-");
         Path nodes = directory.resolve("cluster");

@@ -70,7 +70,8 @@ final class Services implements AutoCloseable {
     void checkAlive() {
         processes.forEach((name, process) -> {
             if (!process.isAlive()) {
-                throw new ClusterException("the " + name + " service exited with status " + process.exitValue() + "; see " + directory.resolve(name + ".log"));
+                throw new ClusterException("the " + name + " service exited with status " + process.exitValue()
+                        + "; see " + directory.resolve(name + ".log"));
             }
         });
     }

@@ -82,7 +82,8 @@ final class ReplicationStrikes implements AutoCloseable {
     /** Liveness, and whether replicas agreed. */
     Findings judge() {
         if (!watch.isWatching()) {
-            throw new IllegalStateException("the health monitor failed during the round, so liveness cannot be checked");
+            throw new IllegalStateException(
+                    "the health monitor failed during the round, so liveness cannot be checked");
         }
         Findings findings = traffic.liveness();
         findings.addAll(ReplicaChecker.check(history.events()));

@@ -157,7 +157,10 @@ public final class Round {
 
     private void tell(Blow blow) {
         Strike strike = blow.strike();
-        progress.accept("fault " + strike.number() + ": " + strike.kind().text() + " " + strike.nodes() + ", held " + strike.hold().toMillis() + " ms, recovered " + (blow.whole() - blow.began()) / 1_000_000 + " ms after it began and " + blow.backMillis() + " ms after it ended, " + lastServed + " last; " + blow.evidence().text());
+        progress.accept("fault " + strike.number() + ": " + strike.kind().text() + " " + strike.nodes() + ", held "
+                + strike.hold().toMillis() + " ms, recovered " + (blow.whole() - blow.began()) / 1_000_000
+                + " ms after it began and " + blow.backMillis() + " ms after it ended, " + lastServed + " last; "
+                + blow.evidence().text());
     }
 
     /** Every node is ready and every workload gets answers again, senders from each partition. */

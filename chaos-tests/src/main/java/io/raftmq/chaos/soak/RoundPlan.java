@@ -34,11 +34,13 @@ public record RoundPlan(
             return;
         }
         if (!faults.stream().allMatch(FaultKind::isReplication)) {
-            throw new IllegalArgumentException("replication faults cannot be combined with other faults; run them separately");
+            throw new IllegalArgumentException(
+                    "replication faults cannot be combined with other faults; run them separately");
         }
         if (workloads.contains(WorkloadKind.METADATA)) {
             throw new IllegalArgumentException(
-                    "the metadata workload uses single-replica topics, which replication faults destroy; leave" + " it out");
+                    "the metadata workload uses single-replica topics, which replication faults destroy; leave"
+                            + " it out");
         }
     }
 

@@ -60,6 +60,7 @@ public enum WorkloadKind {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown workload '" + text + "'; use one of " + Arrays.stream(values()).map(WorkloadKind::text).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown workload '" + text + "'; use one of "
+                        + Arrays.stream(values()).map(WorkloadKind::text).toList()));
     }
 }

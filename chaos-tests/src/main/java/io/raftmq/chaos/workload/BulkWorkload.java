@@ -61,7 +61,8 @@ public final class BulkWorkload extends OneTopicWorkload {
         for (Partition partition : partitions) {
             partition.preloaded = partition.append(PRELOAD_MIB);
             if (partition.preloaded.size() < PRELOAD_MIB * MESSAGES_PER_MIB) {
-                throw new IllegalStateException("partition " + partition.number + " of " + topic + " accepted only " + partition.preloaded.size() + " preload messages, with no fault injected");
+                throw new IllegalStateException("partition " + partition.number + " of " + topic + " accepted only "
+                        + partition.preloaded.size() + " preload messages, with no fault injected");
             }
         }
         partitions.forEach(partition -> crew.add("chaos-bulk-" + partition.number, partition::trickle));

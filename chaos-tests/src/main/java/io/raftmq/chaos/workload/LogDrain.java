@@ -45,7 +45,8 @@ public final class LogDrain {
             if (!messages.isEmpty()) {
                 lastMessage = System.nanoTime();
             } else if (System.nanoTime() - lastMessage > PATIENCE.toNanos()) {
-                throw new IllegalStateException(partition + " returns nothing after offset " + consumer.position(partition) + ", but its end is " + end);
+                throw new IllegalStateException(partition + " returns nothing after offset "
+                        + consumer.position(partition) + ", but its end is " + end);
             }
         }
     }

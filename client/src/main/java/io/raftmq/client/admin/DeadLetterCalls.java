@@ -140,7 +140,12 @@ final class DeadLetterCalls {
             }
         } catch (MalformedException | IndexOutOfBoundsException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, "received corrupt dead letters: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH,
+                    true,
+                    false,
+                    "group " + group + ": received corrupt dead letters of topic " + source.topic() + ": "
+                            + e.getMessage(),
+                    e);
         }
         return letters;
     }

@@ -80,7 +80,8 @@ final class MessageCalls {
 
     boolean redeliver(String group, MessageId id) {
         if (id.held()) {
-            throw new IllegalArgumentException("message " + id + " is a delayed or half message; use its id in the queue once it has been delivered");
+            throw new IllegalArgumentException("message " + id
+                    + " is a delayed or half message; use its id in the queue once it has been delivered");
         }
         return traces.redeliver(group, topics.topicOrGone(id), id);
     }

@@ -78,7 +78,11 @@ final class MessageLookup {
             }
         } catch (MalformedException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, "topic " + source.topic() + ": the batch at offset " + offset + " is corrupt: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH,
+                    true,
+                    false,
+                    "topic " + source.topic() + ": the batch at offset " + offset + " is corrupt: " + e.getMessage(),
+                    e);
         }
         return Optional.empty();
     }

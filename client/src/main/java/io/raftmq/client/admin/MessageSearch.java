@@ -175,7 +175,11 @@ final class MessageSearch implements Iterator<MessageView> {
             return messages;
         } catch (MalformedException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, partition + ": received a corrupt batch: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH,
+                    true,
+                    false,
+                    partition + ": received a corrupt batch: " + e.getMessage(),
+                    e);
         }
     }
 

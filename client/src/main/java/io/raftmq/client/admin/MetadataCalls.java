@@ -45,7 +45,8 @@ final class MetadataCalls {
                 .map(topic -> topic.getError() == ErrorCode.FORBIDDEN.id()
                         ? RequestException.forbiddenTopic(topic.getName())
                         : RequestException.result(
-                                topic.getError(), "the node cannot determine whether topic " + topic.getName() + " exists; try again"))
+                                topic.getError(),
+                                "the node cannot determine whether topic " + topic.getName() + " exists; try again"))
                 .orElse(null);
     }
 }

@@ -66,7 +66,9 @@ final class OffsetResets {
                     FailureCode.UNKNOWN_GROUP,
                     false,
                     false,
-                    "group " + group + " has had no consumer yet, so there is nothing to reset: set startFrom on its first" + " consumer, or reset the group after one has started");
+                    "group " + group
+                            + " has had no consumer yet, so there is nothing to reset: set startFrom on its first"
+                            + " consumer, or reset the group after one has started");
         }
     }
 

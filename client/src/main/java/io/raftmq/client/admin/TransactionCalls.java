@@ -82,7 +82,8 @@ final class TransactionCalls {
     /** Decides in place of its producers. */
     void resolve(String topic, MessageId id, TransactionDecision decision) {
         if (!id.held()) {
-            throw new IllegalArgumentException(id + " is not the id of a half message; expected an id such as 1f3a-2-h17");
+            throw new IllegalArgumentException(
+                    id + " is not the id of a half message; expected an id such as 1f3a-2-h17");
         }
         if (decision == TransactionDecision.UNKNOWN) {
             throw new IllegalArgumentException("the decision must be COMMIT or ROLLBACK");

@@ -79,7 +79,11 @@ final class PartitionAudit {
             }
         } catch (MalformedException e) {
             throw new RaftMqException(
-                    FailureCode.CORRUPT_BATCH, true, false, partition + ": received a corrupt batch: " + e.getMessage(), e);
+                    FailureCode.CORRUPT_BATCH,
+                    true,
+                    false,
+                    partition + ": received a corrupt batch: " + e.getMessage(),
+                    e);
         }
         return reply.header().getEndOffset();
     }

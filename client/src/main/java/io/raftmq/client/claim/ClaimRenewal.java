@@ -48,7 +48,8 @@ final class ClaimRenewal {
             return;
         }
         if (System.nanoTime() - endNanos >= 0) {
-            LOG.warn("claim {} of {} is no longer renewed: its listener is taking too long", claim.token(), claim.key());
+            LOG.warn(
+                    "claim {} of {} is no longer renewed: its listener is taking too long", claim.token(), claim.key());
             return;
         }
         CompletableFuture<?> asked;

@@ -76,7 +76,8 @@ public final class AnswerBatches {
 
     private static Bytes next(BatchRef ref, ByteBuffer rest) {
         if (ref.getLength() < 0 || ref.getLength() > rest.remaining()) {
-            throw new MalformedException("a batch of " + ref.getLength() + " bytes exceeds the remaining " + rest.remaining() + " bytes");
+            throw new MalformedException(
+                    "a batch of " + ref.getLength() + " bytes exceeds the remaining " + rest.remaining() + " bytes");
         }
         ByteBuffer bytes = rest.slice(rest.position(), ref.getLength());
         rest.position(rest.position() + ref.getLength());

@@ -38,7 +38,9 @@ public final class Interceptors {
                 if (isDeliveryOf(given, changed)) {
                     message = changed;
                 } else {
-                    LOG.warn("an interceptor returned a different message before {} was consumed; its result is ignored", given);
+                    LOG.warn(
+                            "an interceptor returned a different message before {} was consumed; its result is ignored",
+                            given);
                 }
             } catch (RuntimeException e) {
                 LOG.warn("an interceptor threw before {} was consumed", given.id(), e);

@@ -243,7 +243,8 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     private static void check(TopicPartition partition, List<Integer> results, int runs) {
         for (int result : results) {
             if (result != 0) {
-                throw RequestException.result(result, partition + ": this consumer does not hold the lease; it may have expired");
+                throw RequestException.result(
+                        result, partition + ": this consumer does not hold the lease; it may have expired");
             }
         }
         if (results.size() != runs) {

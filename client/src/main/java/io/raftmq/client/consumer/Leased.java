@@ -78,7 +78,8 @@ record Leased(
             return parts;
         } catch (MalformedException e) {
             LOG.warn(
-                    "{}-{}: received a corrupt response; its messages are redelivered when their leases" + " expire: {}",
+                    "{}-{}: received a corrupt response; its messages are redelivered when their leases"
+                            + " expire: {}",
                     source.topic(),
                     source.partition(),
                     e.getMessage());

@@ -130,7 +130,11 @@ final class OutcomeQueue {
             } else if (results.get(i) == ErrorCode.LEASE_EXPIRED.id()) {
                 counters.lateAcks.add(messages);
             } else {
-                LOG.warn("{}: the ack or retry of {} messages failed: {}", partition, messages, ErrorCode.of(results.get(i)));
+                LOG.warn(
+                        "{}: the ack or retry of {} messages failed: {}",
+                        partition,
+                        messages,
+                        ErrorCode.of(results.get(i)));
             }
         }
     }

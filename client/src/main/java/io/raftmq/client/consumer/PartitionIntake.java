@@ -336,7 +336,8 @@ final class PartitionIntake {
     /** Tells the broker that a suspect is begun; false if its lease turns out to be lost. */
     private boolean announceAlone(HeldMessage suspect) {
         LOG.warn(
-                "group {}: {}: {} is processed in isolation because consumers holding it repeatedly" + " stopped responding",
+                "group {}: {}: {} is processed in isolation because consumers holding it repeatedly"
+                        + " stopped responding",
                 options.group(),
                 partition,
                 suspect.message().id());

@@ -31,7 +31,8 @@ public final class StoredBatches {
         List<MessageRecord> records = part.batch().messages();
         int first = ref.getFirstSlot();
         if (first < 0 || ref.getCount() < 0 || ref.getCount() > records.size() - first) {
-            throw new MalformedException("the response refers to " + ref.getCount() + " messages from slot " + first + ", but the batch has " + records.size());
+            throw new MalformedException("the response refers to " + ref.getCount() + " messages from slot " + first
+                    + ", but the batch has " + records.size());
         }
         Instant storeTime = Instant.ofEpochMilli(ref.getStoreTimeMs());
         List<MessageView> messages = new ArrayList<>(ref.getCount());

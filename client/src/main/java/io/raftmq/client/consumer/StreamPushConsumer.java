@@ -70,7 +70,8 @@ public final class StreamPushConsumer implements PushConsumer {
     }
 
     private static StreamConsumerOptions reading(PushConsumerOptions options) {
-        StreamMode mode = Objects.requireNonNull(options.mode().streamed(), "shared mode cannot be used with a stream consumer");
+        StreamMode mode =
+                Objects.requireNonNull(options.mode().streamed(), "shared mode cannot be used with a stream consumer");
         StreamConsumerOptions.Builder reading = StreamConsumerOptions.builder(options.group())
                 .mode(mode)
                 .revision(options.revision())
@@ -107,7 +108,11 @@ public final class StreamPushConsumer implements PushConsumer {
                 } catch (RaftMqException e) {
                     LOG.warn("group {}: member {}: {}", options.group(), member.id(), e.toString());
                 } catch (RuntimeException | OutOfMemoryError e) {
-                    LOG.error("group {}: member {}: continuing after an unexpected error", options.group(), member.id(), e);
+                    LOG.error(
+                            "group {}: member {}: continuing after an unexpected error",
+                            options.group(),
+                            member.id(),
+                            e);
                 }
                 var unused = signal.await(System.nanoTime() + TURN.toNanos());
             }
@@ -185,7 +190,9 @@ public final class StreamPushConsumer implements PushConsumer {
         }
         if (hung > 0 && !member.isPaused()) {
             LOG.warn(
-                    "group {}: member {} releases its partitions because a listener is stuck", options.group(), member.id());
+                    "group {}: member {} releases its partitions because a listener is stuck",
+                    options.group(),
+                    member.id());
             member.pause();
         } else if (hung == 0 && member.isPaused()) {
             LOG.info("group {}: member {} rejoins; its listeners have returned", options.group(), member.id());

@@ -122,7 +122,8 @@ final class Connection {
             admitted.decrementAndGet();
             call.fail(RequestException.local(
                     FailureCode.BUSY,
-                    options.maxInFlightRequests() + " requests to " + endpoint + " are already in flight; retry later or raise maxInFlightRequests"));
+                    options.maxInFlightRequests() + " requests to " + endpoint
+                            + " are already in flight; retry later or raise maxInFlightRequests"));
             return call.future;
         }
         if (!threads.tryExecute(loop, () -> accept(call, timeout))) {
@@ -182,7 +183,8 @@ final class Connection {
         if (call.nodeId != Connections.ANY_NODE && call.nodeId != peer.getNodeId()) {
             settle(
                     call,
-                    RequestException.noLeader(endpoint + " is node " + peer.getNodeId() + ", not node " + call.nodeId + "; if this persists, check the nodes' advertised addresses"));
+                    RequestException.noLeader(endpoint + " is node " + peer.getNodeId() + ", not node " + call.nodeId
+                            + "; if this persists, check the nodes' advertised addresses"));
         } else {
             write(call);
         }
@@ -346,7 +348,8 @@ final class Connection {
                     call.succeed(frame);
                 }
             } catch (MalformedException e) {
-                call.fail(RequestException.result(ErrorCode.MALFORMED.id(), endpoint + " sent a malformed response: " + e.getMessage()));
+                call.fail(RequestException.result(
+                        ErrorCode.MALFORMED.id(), endpoint + " sent a malformed response: " + e.getMessage()));
                 closeChannel("it sent a malformed frame");
             }
         } finally {
@@ -400,7 +403,8 @@ final class Connection {
             case PING -> ping(now);
             case SUSPECT -> silences.silent(endpoint, hearing.sinceNanos());
             case GIVE_UP -> {
-                closeChannel("did not respond for " + TimeUnit.NANOSECONDS.toMillis(now - hearing.sinceNanos()) + " ms");
+                closeChannel(
+                        "did not respond for " + TimeUnit.NANOSECONDS.toMillis(now - hearing.sinceNanos()) + " ms");
                 return;
             }
             case NOTHING -> {}

@@ -63,7 +63,9 @@ public final class RequestException extends RuntimeException {
     public static RequestException forbiddenTopic(String topic) {
         return result(
                 ErrorCode.FORBIDDEN.id(),
-                "this user may neither send to topic " + topic + " nor receive from it; an administrator can grant access with: raftmq user alter USER --send " + topic + ", or --receive");
+                "this user may neither send to topic " + topic
+                        + " nor receive from it; an administrator can grant access with: raftmq user alter USER --send "
+                        + topic + ", or --receive");
     }
 
     /** The connection broke, or none came about. */

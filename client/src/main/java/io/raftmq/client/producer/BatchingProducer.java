@@ -224,7 +224,8 @@ public final class BatchingProducer implements Producer {
                     FailureCode.DELIVERY_TIME_TOO_FAR,
                     false,
                     false,
-                    "the message for topic " + message.topic() + " is due at " + deliverAt + ", more than a year ahead");
+                    "the message for topic " + message.topic() + " is due at " + deliverAt
+                            + ", more than a year ahead");
         }
     }
 

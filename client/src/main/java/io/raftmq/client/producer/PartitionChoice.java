@@ -50,11 +50,13 @@ final class PartitionChoice {
      */
     int choose(Message message, int partitions, int orderedPartitions) {
         if (message.partition() >= 0) {
-            return inRange(message.partition(), partitions, FailureCode.UNKNOWN_PARTITION, "was requested");
+            return inRange(
+                    message.topic(), message.partition(), partitions, FailureCode.UNKNOWN_PARTITION, "was requested");
         }
         if (selector != null) {
             int chosen = selector.select(message, partitions);
-            return inRange(chosen, partitions, FailureCode.INVALID_ARGUMENT, "was chosen by the selector");
+            return inRange(
+                    message.topic(), chosen, partitions, FailureCode.INVALID_ARGUMENT, "was chosen by the selector");
         }
         String group = message.messageGroup();
         if (group != null) {
@@ -73,10 +75,14 @@ final class PartitionChoice {
         return Math.floorMod(current.get(), partitions);
     }
 
-    private static int inRange(int partition, int partitions, FailureCode code, String how) {
+    private static int inRange(String topic, int partition, int partitions, FailureCode code, String how) {
         if (partition < 0 || partition >= partitions) {
             throw new RaftMqException(
-                    code, false, false, "partition " + partition + " " + how + "; the topic has " + partitions);
+                    code,
+                    false,
+                    false,
+                    "partition " + partition + " " + how + ", but topic " + topic + " has " + partitions
+                            + " partitions");
         }
         return partition;
     }

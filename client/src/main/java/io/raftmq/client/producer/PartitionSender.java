@@ -302,7 +302,10 @@ final class PartitionSender {
         verdict.failed().forEach(batch -> giveUp(batch, now));
         giveUpExpired(now);
         if (verdict.lossSeen()) {
-            LOG.warn("producer {}: data loss: an acknowledged batch is missing from the partition; continuing" + " after it", link);
+            LOG.warn(
+                    "producer {}: data loss: an acknowledged batch is missing from the partition; continuing"
+                            + " after it",
+                    link);
         }
         if (verdict.newIdentity()) {
             forgetIdentity();
@@ -327,7 +330,9 @@ final class PartitionSender {
     private void giveUp(Batch batch, long nowNanos) {
         RequestException failure = batch.lastFailure();
         boolean late = batch.isExpired(nowNanos);
-        String context = late ? link + " did not acknowledge the message within " + options.deliveryTimeout() + "; last error: " : "";
+        String context = late
+                ? link + " did not acknowledge the message within " + options.deliveryTimeout() + "; last error: "
+                : "";
         RaftMqException told = failure == null
                 ? new RaftMqException(FailureCode.TIMED_OUT, true, false, context + "the batch was never sent")
                 : failure.toPublic(batch.isOutcomeUnknown(), context);

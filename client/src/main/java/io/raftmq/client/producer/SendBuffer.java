@@ -79,7 +79,9 @@ final class SendBuffer {
                 FailureCode.BUFFER_FULL,
                 true,
                 false,
-                "the producer's buffer is still full after " + patience.toMillis() + " ms: " + bytes.get() + " of " + maxBytes + " bytes and " + messages.get() + " of " + maxMessages + " messages are queued or in flight; send more slowly or enlarge the buffer");
+                "the producer's buffer is still full after " + patience.toMillis() + " ms: " + bytes.get() + " of "
+                        + maxBytes + " bytes and " + messages.get() + " of " + maxMessages
+                        + " messages are queued or in flight; send more slowly or enlarge the buffer");
     }
 
     /** What a send that does not wait is told. */

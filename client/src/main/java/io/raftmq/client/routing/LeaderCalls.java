@@ -127,8 +127,8 @@ public final class LeaderCalls {
         private void send(TopicRoute route) {
             Tie tie = ask.tie();
             if (tie != null && tie.topicUid() != route.uid()) {
-                RequestException gone = RequestException.local(
-                        tie.whenGone(), "topic " + ask.topic() + " was deleted and recreated");
+                RequestException gone =
+                        RequestException.local(tie.whenGone(), "topic " + ask.topic() + " was deleted and recreated");
                 if (tie.topicUid() < route.uid()) {
                     fail(gone);
                 } else { // told by a node that has not heard of it yet
@@ -144,7 +144,8 @@ public final class LeaderCalls {
             if (ask.partition() >= route.partitions().size()) {
                 fail(RequestException.local(
                         FailureCode.UNKNOWN_PARTITION,
-                        ask.topic() + " has " + route.partitions().size() + " partitions; partition " + ask.partition() + " does not exist"));
+                        ask.topic() + " has " + route.partitions().size() + " partitions; partition " + ask.partition()
+                                + " does not exist"));
                 return;
             }
             Endpoint leader = routes.leader(route, ask.partition());

@@ -61,7 +61,9 @@ public final class RouteSearch {
 
     private static RequestException slow(String topic, Duration patience) {
         return RequestException.timedOut(
-                "no node returned the route of topic " + topic + " within " + patience + "; retry, or raise the timeout", false);
+                "no node returned the route of topic " + topic + " within " + patience
+                        + "; retry, or raise the timeout",
+                false);
     }
 
     private static RequestException closed() {

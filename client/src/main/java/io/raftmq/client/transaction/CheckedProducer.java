@@ -163,7 +163,9 @@ public final class CheckedProducer implements TransactionProducer {
                 FailureCode.TIMED_OUT,
                 true,
                 false,
-                "storing the half messages took " + taken.toMillis() + " ms, but transaction checks start after " + options.firstCheck() + ": the local transaction was not run, and the messages are rolled back");
+                "storing the half messages took " + taken.toMillis() + " ms, but transaction checks start after "
+                        + options.firstCheck()
+                        + ": the local transaction was not run, and the messages are rolled back");
     }
 
     private static TransactionResult end(Transaction transaction, TransactionDecision decision) {

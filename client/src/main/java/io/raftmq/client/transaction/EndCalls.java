@@ -121,8 +121,8 @@ final class EndCalls {
 
         private void settle(List<Waiting> batch, EndTransactionResponse answer) {
             if (answer.getResultsCount() != batch.size()) {
-                RequestException odd =
-                        RequestException.connection(partition + ": the response does not match the request", true, null);
+                RequestException odd = RequestException.connection(
+                        partition + ": the response does not match the request", true, null);
                 batch.forEach(each -> each.result.completeExceptionally(odd));
                 return;
             }

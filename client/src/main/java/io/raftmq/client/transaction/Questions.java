@@ -84,10 +84,7 @@ final class Questions implements AutoCloseable {
             return TransactionDecision.UNKNOWN;
         }
         Timeout overdue = timer.after(patience, () -> {
-            LOG.warn(
-                    "transaction {}: the checker has not returned after {}; other checks continue",
-                    id,
-                    patience);
+            LOG.warn("transaction {}: the checker has not returned after {}; other checks continue", id, patience);
             hung.complete(null);
         });
         try {

@@ -106,7 +106,8 @@ public record BatchHeader(
         }
         int version = buffer.get(at + 8);
         if (version != VERSION) {
-            throw new MalformedException("unsupported batch format version " + version + "; this build reads " + VERSION);
+            throw new MalformedException(
+                    "unsupported batch format version " + version + "; this build reads " + VERSION);
         }
         BatchHeader header = new BatchHeader(
                 length,

@@ -87,7 +87,8 @@ public record BatchIndex(long tags, List<Entry> hashes) {
         while (in.hasRemaining()) {
             slot += Varint.read(in);
             if (slot < 0 || slot >= header.count() || in.remaining() < Long.BYTES || hashes.size() == MAX_HASHES) {
-                throw new MalformedException("invalid index entry for message " + slot + ", entry number " + hashes.size());
+                throw new MalformedException(
+                        "invalid index entry for message " + slot + ", entry number " + hashes.size());
             }
             hashes.add(new Entry((int) slot, in.getLong()));
         }
@@ -99,7 +100,8 @@ public record BatchIndex(long tags, List<Entry> hashes) {
         int room = end - from - LENGTH_BYTES;
         int length = room < Long.BYTES ? -1 : batch.getInt(from);
         if (length < Long.BYTES || length > room) {
-            throw new MalformedException("an index section of " + length + " bytes exceeds the remaining " + room + " bytes");
+            throw new MalformedException(
+                    "an index section of " + length + " bytes exceeds the remaining " + room + " bytes");
         }
         return length;
     }

@@ -79,7 +79,8 @@ public final class BatchTraits {
         int room = header.totalBytes() - BatchHeader.SIZE - LENGTH_BYTES;
         int length = room < 0 ? -1 : batch.getInt(at + BatchHeader.SIZE);
         if (length < 0 || length > room) {
-            throw new MalformedException("an attributes section of " + length + " bytes exceeds the remaining " + room + " bytes");
+            throw new MalformedException(
+                    "an attributes section of " + length + " bytes exceeds the remaining " + room + " bytes");
         }
         return length;
     }
@@ -88,7 +89,8 @@ public final class BatchTraits {
         boolean timed = header.kind() == BatchKind.TIMED;
         for (int slot = 0; slot < (timed ? header.count() : messages.size()); slot++) {
             if (get(slot).isTimed() != timed) {
-                throw new MalformedException("message " + slot + " of a batch of kind " + header.kind() + (timed ? " lacks a" : " has a") + " delivery time");
+                throw new MalformedException("message " + slot + " of a batch of kind " + header.kind()
+                        + (timed ? " lacks a" : " has a") + " delivery time");
             }
         }
     }

@@ -55,7 +55,8 @@ final class Codec {
     static ByteBuffer decompress(int codec, ByteBuffer compressed, int size) {
         if (codec == BatchHeader.CODEC_NONE) {
             if (compressed.remaining() != size) {
-                throw new MalformedException("the messages section has " + compressed.remaining() + " bytes, expected " + size);
+                throw new MalformedException(
+                        "the messages section has " + compressed.remaining() + " bytes, expected " + size);
             }
             return compressed;
         }

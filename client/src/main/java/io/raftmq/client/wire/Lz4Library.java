@@ -32,7 +32,8 @@ final class Lz4Library {
                 }
             }
         } catch (IOException | InvalidPathException | SecurityException e) {
-            LoggerFactory.getLogger(Lz4Library.class).debug("the unpacked LZ4 library cannot be deleted until the JVM exits", e);
+            LoggerFactory.getLogger(Lz4Library.class)
+                    .debug("the unpacked LZ4 library cannot be deleted until the JVM exits", e);
         }
         return factory;
     }

@@ -51,7 +51,8 @@ public final class RecordBatchBuilder {
     public void append(MessageRecord message) {
         BatchKind own = BatchKind.of(message);
         if (count > 0 && own != kind) {
-            throw new IllegalArgumentException("a message of kind " + own + " cannot be added to a batch of kind " + kind);
+            throw new IllegalArgumentException(
+                    "a message of kind " + own + " cannot be added to a batch of kind " + kind);
         }
         kind = own;
         int end = buffer.writerIndex();

@@ -51,7 +51,8 @@ final class Varint {
     static int readLength(ByteBuffer in) {
         long length = read(in);
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("a length of " + length + " exceeds the remaining " + in.remaining() + " bytes");
+            throw new MalformedException(
+                    "a length of " + length + " exceeds the remaining " + in.remaining() + " bytes");
         }
         return (int) length;
     }

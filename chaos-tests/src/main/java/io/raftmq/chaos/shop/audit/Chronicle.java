@@ -15,6 +15,8 @@ public final class Chronicle {
         Map<String, Long> reasons = books.order().stream()
                 .filter(line -> line.what() == What.CLOSED)
                 .collect(Collectors.groupingBy(Line::note, TreeMap::new, Collectors.counting()));
-        return "Closed " + reasons + "; " + ShopBooks.count(books.payment(), What.REFUNDED) + " refunds of late payments; " + ShopBooks.count(books.delivery(), What.RETURNED) + " parcels were returned and sent again.";
+        return "Closed " + reasons + "; " + ShopBooks.count(books.payment(), What.REFUNDED)
+                + " refunds of late payments; " + ShopBooks.count(books.delivery(), What.RETURNED)
+                + " parcels were returned and sent again.";
     }
 }

@@ -34,7 +34,8 @@ final class Money {
             long balance = balances.getOrDefault(customer, Plan.OPENING_BALANCE);
             long expected = Plan.OPENING_BALANCE - paid.getOrDefault(customer, 0L);
             if (balance != expected) {
-                found.add(customer + ": the account holds " + balance + " cents, but should hold " + expected + " according to the orders");
+                found.add(customer + ": the account holds " + balance + " cents, but should hold " + expected
+                        + " according to the orders");
             }
         }
         compare("payments for orders total", till, total(paid), found);

@@ -42,7 +42,8 @@ final class Shelves implements AutoCloseable {
     synchronized void release(String order, Map<String, Integer> units) {
         What state = orders.get(order);
         if (state == null || state == What.SHIPPED) {
-            throw new IllegalStateException(order + " cannot be released: its state is " + (state == null ? "unknown" : state));
+            throw new IllegalStateException(
+                    order + " cannot be released: its state is " + (state == null ? "unknown" : state));
         }
         if (state == What.RESERVED) {
             write(What.RELEASED, order, units);

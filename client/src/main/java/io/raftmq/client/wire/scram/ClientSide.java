@@ -40,7 +40,8 @@ public final class ClientSide {
         if (!iterations.matches("[0-9]{1,7}")
                 || Integer.parseInt(iterations) < Scram.LEAST_ITERATIONS
                 || Integer.parseInt(iterations) > Scram.MOST_ITERATIONS) {
-            throw new ScramException("the server requests " + iterations + " iterations; the allowed range is " + Scram.LEAST_ITERATIONS + " to " + Scram.MOST_ITERATIONS);
+            throw new ScramException("the server requests " + iterations + " iterations; the allowed range is "
+                    + Scram.LEAST_ITERATIONS + " to " + Scram.MOST_ITERATIONS);
         }
         challenge = message;
         return new Challenge(salt, Integer.parseInt(iterations), both);

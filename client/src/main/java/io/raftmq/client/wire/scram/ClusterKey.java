@@ -64,7 +64,9 @@ public final class ClusterKey {
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (keys.isEmpty() || keys.size() > MOST_KEYS || !keys.stream().allMatch(ClusterKey::isKey)) {
-            throw new FileSystemException(file + ": a key must be a line of " + LEAST_CHARS + " to " + MOST_CHARS + " printable characters without spaces; generate one with: openssl rand -base64 48 | tr -d" + " '\\n'");
+            throw new FileSystemException(file + ": a key must be a line of " + LEAST_CHARS + " to " + MOST_CHARS
+                    + " printable characters without spaces; generate one with: openssl rand -base64 48 | tr -d"
+                    + " '\\n'");
         }
         return keys.stream().map(String::toCharArray).toList();
     }

@@ -48,14 +48,17 @@ final class PemFile {
         int end = text.indexOf(KEY_ENDS);
         if (begin < 0 || end < begin) {
             throw new IOException(
-                    file + " holds no unencrypted PKCS #8 private key; convert the key with: openssl pkcs8 -topk8" + " -nocrypt -in OLD -out NEW");
+                    file + " holds no unencrypted PKCS #8 private key; convert the key with: openssl pkcs8 -topk8"
+                            + " -nocrypt -in OLD -out NEW");
         }
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin + KEY_BEGINS.length(), end));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (IllegalArgumentException | GeneralSecurityException e) {
             throw new IOException(
-                    file + " holds no private key for the certificate's algorithm, " + algorithm + ": " + e.getMessage(), e);
+                    file + " holds no private key for the certificate's algorithm, " + algorithm + ": "
+                            + e.getMessage(),
+                    e);
         }
     }
 
