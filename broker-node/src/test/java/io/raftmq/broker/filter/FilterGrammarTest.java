@@ -127,7 +127,7 @@ class FilterGrammarTest {
                 sql: price = 1e999 ; 13 ; too large
                 sql: -price = 3 ; 6 ; a number
                 sql: AND ; 5 ; 'AND'
-                A || * || B ; 4 ; alone
+                A || * || B ; 4 ; cannot be combined
                 A || ; 4 ; missing
                 || A ; 0 ; missing
                 """)
