@@ -31,7 +31,7 @@ class SuddenEndTest {
 
     @Test
     void onRocksDbsOwnThread() throws Exception {
-        assertThat(outputOfEnded(FaultInFlush.class)).contains("fatal: syncing what the state is about to hold");
+        assertThat(outputOfEnded(FaultInFlush.class)).contains("fatal: fsyncing the log before a state flush");
     }
 
     @Test

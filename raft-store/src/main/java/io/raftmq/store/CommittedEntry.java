@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One committed entry of a group, on this replica.
+ * One committed entry of a Raft group, on this replica.
  *
  * @param index its Raft index
  * @param term its Raft term
- * @param payload its bytes; read-only, the receiver may keep it (it is the heap buffer the log cached, never recycled)
- * @param proposal on the leader that proposed it, the object given to {@link RaftGroup#propose}; else null
+ * @param payload its bytes; a read-only heap buffer that is never recycled, so the receiver may keep it
+ * @param proposal on the leader that proposed the entry, the object passed to {@link RaftGroup#propose}; otherwise null
  */
 public record CommittedEntry(
         long index, long term, ByteBuffer payload, @Nullable Proposal proposal) {}

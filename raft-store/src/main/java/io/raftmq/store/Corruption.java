@@ -2,9 +2,9 @@ package io.raftmq.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** Tells corrupt data from other failures, and words the one piece of advice that may cost data. */
+/** Distinguishes corrupt data from other failures, and holds the recovery advice, which can lose data if misapplied. */
 public final class Corruption {
-    /** Ends every message about a data directory that cannot be used any more. */
+    /** Appended to every message about a data directory that is no longer usable. */
     public static final String ADVICE =
             "Keep this data directory, and do not restore files from a copy. The node may be"
                     + " rebuilt from an empty directory only if all other nodes are ready and its partitions have a majority"

@@ -1,11 +1,11 @@
 package io.raftmq.store;
 
 /**
- * What has become of the entries that the log wanted to read past the page cache since it was opened. Those that it could not read
- * so were left to the cache: their readers got them all the same, for more of the processors' time.
+ * Direct I/O reads since the log was opened. An entry that cannot be read directly is read through the page cache
+ * instead, which costs more CPU.
  *
- * @param bytes of the records that were read so
- * @param withoutMemory entries for which no memory was free, since answers before them had not left yet
- * @param failed entries that the disk did not give so
+ * @param bytes bytes of records read with direct I/O
+ * @param withoutMemory entries for which no buffer was free, because earlier responses were still in flight
+ * @param failed entries whose direct read failed
  */
 public record DirectReadStats(long bytes, long withoutMemory, long failed) {}

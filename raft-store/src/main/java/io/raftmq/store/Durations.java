@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * How often something took how long: counts in buckets, each of which ends at twice the time of the one before. Thread-safe,
- * and cheap enough for what happens ten thousand times a second.
+ * A latency histogram in which each bucket's upper bound is twice the previous one. Thread-safe, and cheap enough for
+ * ten thousand samples per second.
  */
 public final class Durations {
     private static final long FIRST_NANOS = 250_000;
@@ -15,7 +15,7 @@ public final class Durations {
             Stream.generate(LongAdder::new).limit(BOUNDED + 1).toArray(LongAdder[]::new);
     private final LongAdder nanos = new LongAdder();
 
-    /** Once more something took so long. */
+    /** Records one duration. */
     public void add(long tookNanos) {
         long took = Math.max(1, tookNanos);
         long doublings = 64 - Long.numberOfLeadingZeros((took - 1) / FIRST_NANOS);
@@ -23,12 +23,12 @@ public final class Durations {
         nanos.add(took);
     }
 
-    /** What each bucket counted: the shortest times first, and those beyond all {@link #bounds} last. */
+    /** Returns the count of each bucket, shortest durations first; the last counts those above all {@link #bounds}. */
     public long[] counts() {
         return Stream.of(counts).mapToLong(LongAdder::sum).toArray();
     }
 
-    /** The longest time of each bucket, in seconds; the last has no end. */
+    /** Returns the upper bound of each bucket in seconds; the last bucket is unbounded. */
     public static double[] bounds() {
         double[] bounds = new double[BOUNDED + 1];
         for (int k = 0; k < BOUNDED; k++) {
@@ -38,7 +38,7 @@ public final class Durations {
         return bounds;
     }
 
-    /** All of them together, in seconds. */
+    /** Returns the sum of all recorded durations, in seconds. */
     public double sum() {
         return nanos.sum() / 1e9;
     }

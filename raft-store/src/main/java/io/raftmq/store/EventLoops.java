@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 
 /**
- * A node's event loops. Each is one thread that reads and writes sockets and, between these, does what belongs to the groups
- * that live on it, so that a message goes from a socket through its partition to the next socket without waking a thread. Nothing on
- * them may wait. Linux's own way to wait for sockets is taken where there is one: fewer calls a frame, and none of a selector's locks.
+ * A node's event loops. Each is one thread that does socket I/O and runs the Raft groups pinned to it, so that a
+ * message passes from a socket through its partition to the next socket without waking another thread. Tasks must not
+ * block. Uses epoll where available, which needs fewer system calls per frame than a selector and none of its locks.
  */
 public final class EventLoops implements AutoCloseable {
     private static final boolean EPOLL = Epoll.isAvailable();
@@ -37,9 +37,9 @@ public final class EventLoops implements AutoCloseable {
     private final HostNames names = new HostNames();
 
     /**
-     * Threads named {@code NAME-N-M}.
+     * Creates threads named {@code NAME-N-M}.
      *
-     * @param count 0: one for every two cores, since the disk's threads and RocksDB's take their share
+     * @param count the number of threads; 0 for one per two cores, which leaves CPU for the disk and RocksDB threads
      */
     public EventLoops(String name, int count) {
         int threads = count > 0 ? count : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -59,19 +59,19 @@ public final class EventLoops implements AutoCloseable {
         }
     }
 
-    /** One of them, taken in turn: for a connection, or for a group. */
+    /** Returns the next loop in round-robin order, for a connection or a Raft group. */
     public EventLoop next() {
         return loops.next();
     }
 
-    /** To listen: connections are spread over the loops. */
+    /** Returns a server bootstrap that spreads connections over the loops. */
     public ServerBootstrap listening() {
         return new ServerBootstrap()
                 .group(loops)
                 .channel(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
 
-    /** To connect from {@code loop}; host names are looked up off the loops, and each time anew. */
+    /** Returns a client bootstrap on {@code loop}. Host names are resolved off the loops, for each connection. */
     public Bootstrap dialling(EventLoop loop) {
         return new Bootstrap()
                 .group(loop)
@@ -79,12 +79,12 @@ public final class EventLoops implements AutoCloseable {
                 .resolver(names);
     }
 
-    /** Runs {@code task} on every loop: the way to see that they are alive, or to stall them. */
+    /** Runs {@code task} on every loop, for example to check that they are responsive, or to stall them. */
     public void onEach(Runnable task) {
         loops.forEach(loop -> loop.execute(task));
     }
 
-    /** Returns once all that was handed to the loops before is done, after 5 s at most. Not to be called on one of them. */
+    /** Waits up to 5 s for all previously submitted tasks to finish. Must not be called on a loop. */
     public void settle() {
         StreamSupport.stream(loops.spliterator(), false)
                 .map(loop -> loop.submit(() -> {}))
@@ -92,7 +92,7 @@ public final class EventLoops implements AutoCloseable {
                 .forEach(done -> done.awaitUninterruptibly(END_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** Runs what was handed in, closes the connections that are left, and ends the threads. */
+    /** Runs the submitted tasks, closes the remaining connections and stops the threads. */
     @Override
     public void close() {
         loops.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();

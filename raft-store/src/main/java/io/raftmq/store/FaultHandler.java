@@ -1,16 +1,16 @@
 package io.raftmq.store;
 
 /**
- * Where faults go that a node must not survive (a failed sync, a corrupt RocksDB). In production it ends the process;
- * in tests it records. Fatal is a decision of this type, never of the code that met the fault.
+ * Receives fatal errors, such as a failed fsync or a corrupt RocksDB. In production it terminates the process; in tests
+ * it records the error. The handler decides what happens, never the code that detected the error.
  */
 @FunctionalInterface
 public interface FaultHandler {
     /**
-     * Ends the process, or records.
+     * Terminates the process, or records the error.
      *
-     * @param what what was being done, for the operator
-     * @param cause what went wrong
+     * @param what the operation that failed, for the operator
+     * @param cause the error
      */
     void fatal(String what, Throwable cause);
 }

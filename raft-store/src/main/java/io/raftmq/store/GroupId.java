@@ -1,8 +1,8 @@
 package io.raftmq.store;
 
 /**
- * Names a Raft group for ever: a topic's unique id and a partition number. A topic that is deleted and created anew gets
- * another unique id, so a group never meets the log of its namesake.
+ * The permanent id of a Raft group: a topic's unique id and a partition number. A topic that is deleted and recreated
+ * gets a new unique id, so it never sees the log of an earlier topic with the same name.
  *
  * @param topicUid the topic's unique id; 0 is the metadata group
  * @param partition the partition's number within the topic, from 0
@@ -13,11 +13,11 @@ public record GroupId(long topicUid, int partition) implements Comparable<GroupI
 
     public GroupId {
         if (topicUid < 0 || partition < 0) {
-            throw new IllegalArgumentException("a group id has no negative part: " + topicUid + "-" + partition);
+            throw new IllegalArgumentException("a group id must not have a negative part: " + topicUid + "-" + partition);
         }
     }
 
-    /** Reads what {@link #toString()} wrote. */
+    /** Parses the format of {@link #toString()}. */
     public static GroupId parse(String text) {
         int dash = text.lastIndexOf('-');
         if (!text.startsWith("g") || dash < 2) {

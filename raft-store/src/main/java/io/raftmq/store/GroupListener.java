@@ -3,15 +3,15 @@ package io.raftmq.store;
 import java.util.List;
 
 /**
- * What a group tells the layer above. All calls come from the group's own state machine thread, one after the other;
- * a call may block (that holds this group back, and nothing else). Typically each is posted to the loop that owns the
- * partition's state, in order.
+ * Callbacks from a Raft group to the layer above. All calls come sequentially from the group's state machine thread; a
+ * call may block, which delays only this group. Typically each is posted, in order, to the event loop that owns the
+ * partition's state.
  */
 public interface GroupListener {
     /**
-     * Entries were committed and are on this node's own disk (written, for a group with {@code flush=async}). The
-     * receiver writes their effects with {@link GroupState#newBatch()} in order. Entries at or below
-     * {@link GroupState#appliedIndex()} as of the start are never delivered again.
+     * Entries were committed and are fsynced on this node (only written, for a group with {@code flush=async}). The
+     * receiver applies them in order with {@link GroupState#newBatch()}. Entries at or below the {@link
+     * GroupState#appliedIndex()} at startup are never delivered again.
      */
     void onCommitted(List<CommittedEntry> entries);
 
@@ -21,10 +21,12 @@ public interface GroupListener {
      */
     default void afterApplied(Runnable task) {}
 
-    /** This node leads from now on, under {@code term}; everything committed before has been delivered. */
+    /** This node is now the leader in {@code term}; all previously committed entries have been delivered. */
     void onLeaderStart(long term);
 
-    /** This node no longer leads; proposals still open will be told {@link Proposal#failed} or committed later. */
+    /**
+     * This node is no longer the leader. Pending proposals either get {@link Proposal#failed} or are committed later.
+     */
     void onLeaderStop();
 
     /** The group follows {@code leader} in {@code term}. */
@@ -42,18 +44,18 @@ public interface GroupListener {
      */
     void beforeStateReplaced();
 
-    /** A snapshot replaced {@link GroupState}: forget what was cached and read it anew. */
+    /** A snapshot replaced the {@link GroupState}: discard cached state and reload it. */
     void onStateReplaced();
 
     /**
-     * This replica stopped for good on this run (damaged log, diverged state). The node goes on without it; the layer
-     * above reports it and has the replica rebuilt from its peers.
+     * This replica stopped for the rest of this process's life because of a corrupt log or diverged state. The node
+     * continues without it; the layer above reports it and has it rebuilt from its peers.
      */
     void onQuarantined(String why);
 
     /**
-     * This replica stopped because of a bug or a fault of its environment. Nothing says that its data is corrupt, and the same
-     * fault may strike every replica, so it must not be erased. It may be stopped and started again.
+     * This replica stopped because of a bug or an environment failure. There is no evidence that its data is corrupt,
+     * and the same failure may affect every replica, so it must not be erased. It may be stopped and restarted.
      */
     default void onFailed(String why) {
         onQuarantined(why);

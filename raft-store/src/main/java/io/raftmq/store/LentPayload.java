@@ -2,10 +2,10 @@ package io.raftmq.store;
 
 import java.nio.ByteBuffer;
 
-/** An entry's payload, checked against its CRC32C, in memory that the log has little of and gets back when this is closed. */
+/** An entry's payload, verified against its CRC32C, in a buffer from a small pool. Closing it returns the buffer. */
 public interface LentPayload extends AutoCloseable {
 
-    /** A direct buffer, from position 0 to its capacity. Not to be written, and not to be read once this is closed. */
+    /** Returns a direct buffer, valid from position 0 to its capacity. Do not write to it, or read it after closing. */
     ByteBuffer bytes();
 
     @Override

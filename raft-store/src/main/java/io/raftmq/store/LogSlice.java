@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 
 /**
- * A record's payload where it lies in a segment. The segment is not deleted while a slice of it is open. The CRC32C of
- * the record was checked when the slice was made, or at most ten seconds before.
+ * The location of a record's payload in a segment. The segment is not deleted while a slice of it is open. The record's
+ * CRC32C was verified when the slice was created, or at most ten seconds earlier.
  */
 public interface LogSlice extends AutoCloseable {
-    /** The segment's channel: read it by position only. */
+    /** Returns the segment's channel; use positional reads only. */
     FileChannel channel();
 
     /** Where the payload starts in {@link #channel()}. */
@@ -18,8 +18,8 @@ public interface LogSlice extends AutoCloseable {
     int length();
 
     /**
-     * Has the disk read a part of the payload, unless that was done just now, so that whoever sends it from {@link #channel()} next does
-     * not wait. Blocks.
+     * Loads part of the payload into the page cache, unless it was loaded recently, so that a following transfer from
+     * {@link #channel()} does not wait for the disk. Blocks.
      */
     void load(int offset, int bytes) throws IOException;
 

@@ -1,6 +1,6 @@
 package io.raftmq.store;
 
-/** This replica does not lead its group (any more). */
+/** This replica is not, or is no longer, the leader of its Raft group. */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,12 +1,12 @@
 package io.raftmq.store;
 
 /**
- * One replica's place: where its node's Raft transport listens, and which of the node's data directories it lives in.
- * A node that lost its disk comes back under a new {@code incarnation}, so it can never vote as if it remembered.
+ * A replica's address: its node's Raft endpoint and the incarnation of the node's data directory. A node that lost its
+ * disk rejoins with a new {@code incarnation}, so it cannot vote as the replica whose state it lost.
  *
  * @param host an IP address or host name
  * @param port the Raft port, 1 to 65535
- * @param incarnation the data directory's number at that address, from 0, given by the metadata group
+ * @param incarnation the data directory's number at that address, from 0, assigned by the metadata group
  */
 public record PeerAddress(String host, int port, int incarnation) {
     public PeerAddress {
@@ -15,7 +15,7 @@ public record PeerAddress(String host, int port, int incarnation) {
         }
     }
 
-    /** Reads what {@link #toString()} wrote. */
+    /** Parses the format of {@link #toString()}. */
     public static PeerAddress parse(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != 3) {

@@ -1,15 +1,15 @@
 package io.raftmq.store;
 
 /**
- * The proposer's own object, handed back with the {@link CommittedEntry} once its entry is committed, or told of
- * failure. Exactly one of the two happens.
+ * The proposer's context for one entry. Either it is returned in the {@link CommittedEntry} or {@link #failed} is
+ * called, never both.
  */
 public interface Proposal {
     /**
-     * Called on a JRaft thread when the entry will not come back as committed on this node. Must return at once.
+     * Called on a JRaft thread when the entry will not be delivered as committed with this proposal. Must not block.
      *
-     * @param certain true when the entry was provably never appended anywhere (refused at the door); false means
-     *     "outcome unknown": it may yet be committed by another leader
+     * @param certain true if the entry was rejected before it was appended anywhere; false if the outcome is unknown,
+     *     because another leader may still commit it
      */
     void failed(boolean certain, String why);
 }

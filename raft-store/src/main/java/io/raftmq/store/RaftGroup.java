@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** One replica of one Raft group on this node. All methods are thread-safe and none blocks, unless it says so. */
+/**
+ * One replica of one Raft group on this node. All methods are thread-safe, and non-blocking unless documented
+ * otherwise.
+ */
 public interface RaftGroup {
     /** The largest payload of one entry. */
     int MAX_PAYLOAD_BYTES = 8 << 20;
@@ -24,27 +27,27 @@ public interface RaftGroup {
     GroupState state();
 
     /**
-     * Proposes an entry; it is appended only if this node still leads in {@code expectedTerm}.
+     * Proposes an entry; it is appended only if this node is still the leader in {@code expectedTerm}.
      *
-     * @param payload 1 to {@link #MAX_PAYLOAD_BYTES} remaining bytes; must not be touched afterwards
+     * @param payload 1 to {@link #MAX_PAYLOAD_BYTES} remaining bytes; must not be accessed afterwards
      */
     void propose(ByteBuffer payload, long expectedTerm, Proposal proposal);
 
     /**
-     * Completes once this node has proved that it still leads and has been handed everything committed before the call
-     * (ReadIndex, Raft dissertation section 6.4). Fails with {@link NotLeaderException} otherwise.
+     * Completes once a quorum has confirmed this node's leadership and all entries committed before the call have been
+     * delivered (ReadIndex, Raft dissertation section 6.4). Fails with {@link NotLeaderException} otherwise.
      */
     CompletableFuture<Void> readBarrier();
 
     /**
-     * Completes once this replica, whether it leads or not, has been handed everything committed before the call: a
-     * follower asks the leader for the index to wait for. Fails with {@link NotLeaderException} when no leader answers.
+     * Completes once all entries committed before the call have been delivered on this replica, leader or not; a
+     * follower requests the read index from the leader. Fails with {@link NotLeaderException} if no leader responds.
      */
     CompletableFuture<Void> catchUp();
 
     /**
-     * Where an entry's payload lies in the CommitLog, for transfer from segment to socket. The caller closes the slice. Blocks; for a few
-     * seconds if the entry is corrupt and is being repaired from a peer.
+     * Returns the location of an entry's payload in the CommitLog, for zero-copy transfer to a socket. The caller
+     * closes the slice. Blocks, for a few seconds if the entry is corrupt and is being repaired from a peer.
      *
      * @throws EntryGoneException if the index was trimmed or is not in the log
      * @throws DamagedEntryException if the entry's bytes fail their CRC32C and could not be repaired
@@ -52,16 +55,16 @@ public interface RaftGroup {
     LogSlice slice(long index);
 
     /**
-     * The payload of a large entry that few have read lately, from the disk and past the page cache. Blocks. Empty if
-     * {@link #slice} is the better way, or has something to say about the entry. The caller closes what it gets.
+     * Reads the payload of a large, rarely read entry with direct I/O. Blocks. Returns empty if the caller should use
+     * {@link #slice} instead, because that is cheaper or has an error to report. The caller closes the result.
      *
      * @throws EntryGoneException if the index is not in the log
      */
     Optional<LentPayload> borrow(long index);
 
     /**
-     * An entry's payload, read-only, if it was appended lately and memory still has it. Looks at no disk; nothing is said
-     * about the log if it is empty.
+     * Returns an entry's payload, read-only, if it was appended recently and is still cached in memory. Does no disk
+     * I/O; an empty result does not mean that the log lacks the entry.
      */
     Optional<ByteBuffer> recent(long index);
 
@@ -72,33 +75,33 @@ public interface RaftGroup {
     long logBytes();
 
     /**
-     * Lets go of all entries below {@code firstKept} (by a lagged snapshot, saved in the background). Does nothing when
-     * that is already so; may be repeated. The state past it is flushed first.
+     * Deletes all entries below {@code firstKept}, by saving a lagged snapshot in the background. The state is flushed
+     * past that index first. Idempotent.
      */
     void trim(long firstKept);
 
-    /** Moves leadership to {@code to}; completes when the request was taken, not when it took effect. */
+    /** Transfers leadership to {@code to}; completes when the request is accepted, not when the transfer is done. */
     CompletableFuture<Void> transferLeadership(PeerAddress to);
 
     /** The membership as this replica last saw it committed. */
     Membership membership();
 
     /**
-     * Whether {@link #membership} is the newest configuration in this replica's log. False in the midst of a change, even
-     * one that an earlier leader began: then the group may come to consist of others than {@code membership()} tells.
+     * Whether {@link #membership} is the latest configuration in this replica's log. False during a membership change,
+     * including one that an earlier leader began; the final members may then differ from {@code membership()}.
      */
     boolean membershipSettled();
 
-    /** Leader only. Adds non-voting members, which begin to catch up at once. */
+    /** Leader only. Adds non-voting members, which start catching up immediately. */
     CompletableFuture<Void> addLearners(java.util.Set<PeerAddress> learners);
 
-    /** Leader only. */
+    /** Leader only. Removes non-voting members. */
     CompletableFuture<Void> removeLearners(java.util.Set<PeerAddress> learners);
 
     /** Leader only. Changes the voters by joint consensus; newcomers catch up first. */
     CompletableFuture<Void> changeVoters(java.util.Set<PeerAddress> voters);
 
-    /** Leader only. How many entries {@code peer} still lacks, or empty when it is not being replicated to. */
+    /** Leader only. Returns the replica lag of {@code peer} in entries, or empty if it is not being replicated to. */
     Optional<Long> lag(PeerAddress peer);
 
     /** Leader only. Whether {@code peer} is close enough to vote or to lead: it lags by at most 1,000 entries and about 16 MiB. */
@@ -120,8 +123,8 @@ public interface RaftGroup {
     }
 
     /**
-     * Tells whether the listener has to wait with what it was handed, so that more is to be held back. While that is on, {@link
-     * GroupListener#onCommitted} is called on threads that may wait, also if the group has a loop.
+     * Turns backpressure from the listener on or off. While it is on, {@link GroupListener#onCommitted} is called on
+     * threads that may block, even if the group has an event loop.
      */
     void holdBack(boolean on);
 

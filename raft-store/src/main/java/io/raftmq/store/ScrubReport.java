@@ -3,14 +3,14 @@ package io.raftmq.store;
 import java.util.List;
 
 /**
- * What a scrub pass has done so far.
+ * The progress of a scrub pass.
  *
  * @param pass its number since the store was opened, from 1
  * @param finished whether it has ended; if it ended early, a finding says so
- * @param bytesRead from the disk
- * @param entriesRepaired on this node while it ran
- * @param unrepaired how many findings were not repaired, also those that are not listed
- * @param findings the first hundred
+ * @param bytesRead bytes read from the disk
+ * @param entriesRepaired entries repaired on this node during the pass
+ * @param unrepaired the number of findings that were not repaired, including unlisted ones
+ * @param findings the first hundred findings
  */
 public record ScrubReport(
         long pass,

@@ -1,15 +1,16 @@
 package io.raftmq.store;
 
 /**
- * What a group could do without if the disk ran short: its entries before {@code end}, but for those that are pinned. A group's
- * log is cut at its front only; so what lies behind the pinned ones goes once these have been moved.
+ * The entries of a Raft group that may be deleted under disk pressure: those before {@code end}, except pinned ones. A
+ * log is trimmed only at its start, so entries after pinned ones can be deleted only once the pinned ones have been
+ * rewritten.
  *
- * @param pinnedFirst Raft index of the first pinned entry; none below it is needed any more
- * @param pinnedEnd the index behind the last pinned one; {@code pinnedFirst} if none is
- * @param end the index from which on entries must stay
+ * @param pinnedFirst Raft index of the first pinned entry; no entry below it is needed
+ * @param pinnedEnd the index after the last pinned entry; {@code pinnedFirst} if none is pinned
+ * @param end the first index that must be kept
  */
 public record SpareEntries(long pinnedFirst, long pinnedEnd, long end) {
-    /** Every entry must stay. */
+    /** Every entry must be kept. */
     public static final SpareEntries NONE = new SpareEntries(0, 0, 0);
 
     public SpareEntries {

@@ -7,16 +7,16 @@ public interface StateReader {
     /** The value of {@code key}, or null. */
     byte @Nullable [] get(byte[] key);
 
-    /** Calls {@code visitor} for each key in [from, to), in order, until it answers false. */
+    /** Calls {@code visitor} for each key in [from, to), in order, until it returns false. */
     void scan(byte[] from, byte[] to, Visitor visitor);
 
-    /** Finds the greatest key in [from, key], or answers false. */
+    /** Visits the greatest key in [from, key]; returns false if there is none. */
     boolean floor(byte[] from, byte[] key, Visitor visitor);
 
-    /** Takes one key and its value; both belong to the visitor. */
+    /** Receives one key and its value, and may keep both arrays. */
     @FunctionalInterface
     interface Visitor {
-        /** Answers whether to go on. */
+        /** Returns whether to continue. */
         boolean visit(byte[] key, byte[] value);
     }
 }

@@ -1,6 +1,6 @@
 package io.raftmq.store;
 
-/** Where a pure state machine puts its changes. */
+/** Receives the changes of a pure state machine. */
 public interface StateWriter {
     void put(byte[] key, byte[] value);
 

@@ -1,19 +1,19 @@
 package io.raftmq.store;
 
 /**
- * What a node's store holds and has done since it was opened.
+ * Statistics of a node's store; counters start when it is opened.
  *
- * @param groups groups that run here
+ * @param groups Raft groups running on this node
  * @param leading of these, groups that this node leads
- * @param quarantined groups that were started and are out of action
+ * @param quarantined groups that were started and are offline
  * @param logBytes bytes of the CommitLog on disk
- * @param logBytesLive of these, bytes of retained entries; the others are dead, or space made ready
- * @param logBytesSpare bytes of files that the log keeps to write them again; they count as free
- * @param logBytesLeft what ordinary entries may still be appended; sends are to be refused well before it is 0
+ * @param logBytesLive of these, bytes of retained entries; the rest is garbage or preallocated
+ * @param logBytesSpare bytes of segment files kept for reuse; they count as free
+ * @param logBytesLeft bytes still available for ordinary entries; sends should be refused well before it reaches 0
  * @param stateBytes bytes of RocksDB's files on disk
- * @param stateFlushes times the state was flushed
- * @param replayedEntries committed entries that were handed to state machines although an earlier run had, too
- * @param refusedProposals proposals refused at the door: too large, too many in flight, not leading
+ * @param stateFlushes the number of state flushes
+ * @param replayedEntries committed entries delivered to state machines again after a restart
+ * @param refusedProposals proposals rejected before being appended: too large, too many in flight, or not the leader
  */
 public record StoreStats(
         int groups,

@@ -13,7 +13,7 @@ public final class SettingTable {
 
                 A node reads one properties file (`raftmq server --config FILE`). Each key can be overridden in the
                 environment, under the name given here. Unknown keys are refused. `--check-config` prints `OK` or every
-                problem, and ends with 0 or 1.
+                problem, and exits with status 0 or 1.
 
                 | key | default | what it is | environment |
                 | --- | --- | --- | --- |

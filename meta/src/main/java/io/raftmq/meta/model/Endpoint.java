@@ -12,7 +12,7 @@ public record Endpoint(String host, int port) {
 
     public Endpoint {
         if (host.length() > 255 || host.indexOf(':') >= 0 || host.indexOf(' ') >= 0 || port < 0 || port > 65535) {
-            throw new IllegalArgumentException("not a host and a port: " + host + ":" + port);
+            throw new IllegalArgumentException("invalid host or port: " + host + ":" + port);
         }
     }
 
@@ -20,7 +20,7 @@ public record Endpoint(String host, int port) {
     public static Endpoint parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1) {
-            throw new IllegalArgumentException("not host:port: " + text);
+            throw new IllegalArgumentException("expected host:port, not " + text);
         }
         return new Endpoint(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
     }

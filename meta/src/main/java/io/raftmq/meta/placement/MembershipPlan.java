@@ -25,7 +25,7 @@ public final class MembershipPlan {
     public static MembershipStep nextStep(
             Membership now, Set<PeerAddress> voters, Set<PeerAddress> learners, Predicate<PeerAddress> caughtUp) {
         if (voters.isEmpty()) {
-            throw new IllegalArgumentException("a group needs a voter");
+            throw new IllegalArgumentException("a Raft group needs at least one voter");
         }
         if (now.voters().equals(voters)) {
             return settleLearners(now, learners);

@@ -65,7 +65,7 @@ public final class Placer {
                     .filter(node -> !chosen.contains(node) && capacity.fitsOneMore(node))
                     .toList();
             if (fitting.isEmpty()) {
-                throw capacity.refusal(what, best(id, chosen, candidates), "ask for fewer partitions, add nodes");
+                throw capacity.refusal(what, best(id, chosen, candidates), "request fewer partitions, add nodes");
             }
             chosen.add(best(id, chosen, fitting));
         }

@@ -29,7 +29,7 @@ public final class EntryCodec {
         try {
             entry = MetaEntry.parseFrom(payload.duplicate());
         } catch (InvalidProtocolBufferException e) {
-            throw new UnreadableRecordException("metadata entry " + index + " is not one: " + e.getMessage(), e);
+            throw new UnreadableRecordException("metadata entry " + index + " is malformed: " + e.getMessage(), e);
         }
         if (entry.getFeatureLevel() > supported) {
             throw tooNew(index, "has feature level " + entry.getFeatureLevel(), supported);
@@ -43,8 +43,6 @@ public final class EntryCodec {
     }
 
     private static UnreadableRecordException tooNew(long index, String what, int supported) {
-        return new UnreadableRecordException("metadata entry " + index + " " + what
-                + "; this binary knows levels up to " + supported
-                + ". A newer version wrote it: run that version on this node");
+        return new UnreadableRecordException("metadata entry " + index + " " + what + "; this build supports levels up to " + supported + ". A newer version wrote it: run that version on this node");
     }
 }

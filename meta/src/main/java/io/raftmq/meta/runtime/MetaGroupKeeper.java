@@ -48,7 +48,7 @@ final class MetaGroupKeeper {
             running = null;
             if (before.done().isCompletedExceptionally()) {
                 pauseUntil = now + PAUSE_AFTER_FAILURE_MS;
-                LOG.warn("{}: {} failed and will be tried again", group.id(), before.step(), failure(before.done()));
+                LOG.warn("{}: {} failed and will be retried", group.id(), before.step(), failure(before.done()));
             }
         }
         if (now >= pauseUntil) {
@@ -68,7 +68,7 @@ final class MetaGroupKeeper {
                         && group.lag(peer).filter(entries -> entries <= 0).isPresent())
                 .findAny()
                 .ifPresent(peer -> {
-                    LOG.warn("{}: nothing is committed here any more; {} is to lead", group.id(), peer);
+                    LOG.warn("{}: this leader can no longer commit; transferring leadership to {}", group.id(), peer);
                     var unused = group.transferLeadership(peer);
                 });
     }

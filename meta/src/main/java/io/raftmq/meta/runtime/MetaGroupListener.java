@@ -80,7 +80,7 @@ final class MetaGroupListener implements GroupListener {
     @Override
     public void onQuarantined(String why) {
         faults.fatal(
-                "running the metadata group: its log or state on this node is damaged. " + Corruption.ADVICE,
+                "running the metadata group: its log or state on this node is corrupt. " + Corruption.ADVICE,
                 new IllegalStateException(why));
     }
 

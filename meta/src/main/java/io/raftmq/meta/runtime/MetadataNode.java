@@ -97,7 +97,7 @@ final class MetadataNode implements MetadataService {
         return group.catchUp().handle((done, failure) -> {
             if (failure != null) {
                 throw MetaException.notLeader(
-                        "no metadata leader could be asked: " + failure.getMessage(), false, group.leader());
+                        "no metadata leader is reachable: " + failure.getMessage(), false, group.leader());
             }
             return image();
         });
@@ -111,7 +111,7 @@ final class MetadataNode implements MetadataService {
     @Override
     public CompletableFuture<Message> submit(ApiKey api, Message request) {
         if (!decider.accepts(api, request)) {
-            throw new IllegalArgumentException("the metadata group does not answer " + api + " with "
+            throw new IllegalArgumentException("the metadata group does not handle " + api + " with "
                     + request.getClass().getSimpleName());
         }
         Optional<CompletableFuture<Message>> place = open.admit();
@@ -183,7 +183,7 @@ final class MetadataNode implements MetadataService {
         if (finished.applied()) {
             finished.batch().answer(finished.image());
         } else {
-            finished.batch().fail(MetaException.notLeader("another decision came first", false, group.leader()));
+            finished.batch().fail(MetaException.notLeader("another request was committed first", false, group.leader()));
         }
         MetadataLeader leading = leader;
         if (leading != null) {
@@ -228,7 +228,7 @@ final class MetadataNode implements MetadataService {
             return;
         }
         if (late > PAUSE_MS) {
-            LOG.warn("{}: the metadata loop stood still for {} ms", group.id(), late);
+            LOG.warn("{}: the metadata loop stalled for {} ms", group.id(), late);
             leading.stoodStill(late);
         }
         if (!image().formed()) {

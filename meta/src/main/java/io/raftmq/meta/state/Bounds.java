@@ -44,8 +44,7 @@ final class Bounds {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    what + " name " + quoted(name)
-                            + " is not valid: 1 to 127 of a-z A-Z 0-9 _ . % -, and neither \".\" nor \"..\"");
+                    what + " name " + quoted(name) + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . % -, and neither \".\" nor \"..\"");
         }
         return name;
     }
@@ -55,7 +54,7 @@ final class Bounds {
         if (!USER.matcher(name).matches()) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    "user name " + quoted(name) + " is not valid: 1 to 127 of a-z A-Z 0-9 _ . @ -");
+                    "user name " + quoted(name) + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . @ -");
         }
         return name;
     }
@@ -69,7 +68,7 @@ final class Bounds {
     }
 
     static String rack(String rack) {
-        check(RACK.matcher(rack).matches(), "rack " + quoted(rack) + ": at most 64 of a-z A-Z 0-9 _ . -");
+        check(RACK.matcher(rack).matches(), "rack " + quoted(rack) + " is not valid: use at most 64 characters from a-z A-Z 0-9 _ . -");
         return rack;
     }
 

@@ -61,7 +61,7 @@ final class ClusterRules {
         if (level < image.featureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "the feature level is " + image.featureLevel() + " and never goes down (asked: " + level + ")");
+                    "the feature level is " + image.featureLevel() + " and cannot be lowered (requested: " + level + ")");
         }
         Node lowest = image.nodes().values().stream()
                 .min(Comparator.comparingInt(Node::maxFeatureLevel))
@@ -69,13 +69,12 @@ final class ClusterRules {
         if (level > lowest.maxFeatureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "node " + lowest.id() + " knows feature levels up to " + lowest.maxFeatureLevel() + " only (asked: "
-                            + level + "): upgrade it first");
+                    "node " + lowest.id() + " supports feature levels only up to " + lowest.maxFeatureLevel() + " (requested: " + level + "): upgrade it first");
         }
         if (level > supported) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "the metadata leader knows feature levels up to " + supported + " only (asked: " + level + ")");
+                    "the metadata leader supports feature levels only up to " + supported + " (requested: " + level + "): upgrade it first");
         }
         return MetaRecord.newBuilder()
                 .setFeatureLevelRaised(FeatureLevelRaised.newBuilder().setLevel(level))

@@ -146,7 +146,7 @@ public final class Decider {
     public Decision decide(ApiKey api, Message request, MetadataImage image, LeaderMemory memory, long now) {
         Entry<?> entry = rules.get(api);
         if (entry == null) {
-            throw new MetaException(ErrorCode.UNKNOWN_API, "the metadata group does not answer " + api);
+            throw new MetaException(ErrorCode.UNKNOWN_API, "the metadata group does not handle " + api);
         }
         return entry.decide(request, image, memory, now);
     }

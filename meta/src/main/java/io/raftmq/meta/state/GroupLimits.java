@@ -43,7 +43,7 @@ final class GroupLimits {
         long retention = settings.deadLetterRetentionMs();
         Bounds.check(
                 retention == GroupSettings.FOR_EVER || retention >= SHORTEST_DEAD_LETTER_RETENTION_MS,
-                "dead_letter_retention_ms is " + retention + "; it must be -1 (for ever) or at least "
+                "dead_letter_retention_ms is " + retention + "; it must be -1 (unlimited) or at least "
                         + SHORTEST_DEAD_LETTER_RETENTION_MS);
         return settings;
     }
@@ -52,7 +52,7 @@ final class GroupLimits {
         return switch (asked.getKindCase()) {
             case LADDER -> ladder(asked.getLadder().getDelaysMsList());
             case EXPONENTIAL -> exponential(asked.getExponential());
-            case KIND_NOT_SET -> throw Bounds.invalid("a retry policy is a ladder or exponential");
+            case KIND_NOT_SET -> throw Bounds.invalid("a retry policy must be either a list of delays or exponential");
         };
     }
 

@@ -49,8 +49,8 @@ final class GroupRules {
     Decision subscribe(SubscribeRequest request, MetadataImage image, LeaderMemory memory, long now) {
         String name = Bounds.name("group", request.getGroup());
         String member = Bounds.id("member", request.getMember());
-        Bounds.check(request.getMode() != GroupMode.UNRECOGNIZED, "mode is not one of the known ones");
-        Bounds.check(request.getRevision() >= 0, "revision is negative");
+        Bounds.check(request.getMode() != GroupMode.UNRECOGNIZED, "unknown consumer group mode");
+        Bounds.check(request.getRevision() >= 0, "revision must not be negative");
         Bounds.atMost("released partitions", request.getReleasedCount(), Bounds.MAX_PARTITIONS_PER_TOPIC);
         SortedMap<String, String> wanted = subscriptions(request);
         SortedSet<String> others = memory.members().live(name, now);
@@ -101,9 +101,7 @@ final class GroupRules {
                 .sum();
         Bounds.check(
                 others + chars <= Bounds.MAX_SUBSCRIPTION_CHARS,
-                "group " + group.name() + " subscribes to too much: " + chars + " characters, where all large groups"
-                        + " have " + others + " of " + Bounds.MAX_SUBSCRIPTION_CHARS
-                        + ": subscribe to fewer topics, with shorter filters, or delete groups that nobody needs");
+                "the subscriptions of group " + group.name() + " are too large: " + chars + " characters, and other large groups already use " + others + " of " + Bounds.MAX_SUBSCRIPTION_CHARS + ": subscribe to fewer topics, use shorter filters, or delete unused groups");
     }
 
     private static TopicSeen seen(MetadataImage image, String topic) {
@@ -122,16 +120,12 @@ final class GroupRules {
         if (known.mode() != request.getMode()) {
             throw new MetaException(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + known.name() + " consumes " + known.mode() + ", not " + request.getMode()
-                            + ": use another group, or delete it first");
+                    "group " + known.name() + " has mode " + known.mode() + ", not " + request.getMode() + ": use another group, or delete it first");
         }
         if (request.getRevision() < known.revision()) {
             throw new MetaException(
                     ErrorCode.STALE_SUBSCRIPTION,
-                    "member " + request.getMember() + " subscribes to " + shown(wanted) + " by revision "
-                            + request.getRevision() + ", which revision " + known.revision() + " of group "
-                            + known.name() + " has replaced by " + shown(known.subscriptions())
-                            + ": finish what was received, and start anew with that revision");
+                    "member " + request.getMember() + " subscribes to " + shown(wanted) + " with revision " + request.getRevision() + ", but revision " + known.revision() + " of group " + known.name() + " replaced that with " + shown(known.subscriptions()) + ": finish the messages already received, and restart with the new revision");
         }
         boolean newer = request.getRevision() > known.revision();
         if (known.subscriptions().equals(wanted) && !newer) {
@@ -165,7 +159,7 @@ final class GroupRules {
             if (alike) {
                 return Decision.unchanged(answer);
             }
-            throw new MetaException(ErrorCode.GROUP_EXISTS, "group " + name + " exists: choose another name");
+            throw new MetaException(ErrorCode.GROUP_EXISTS, "group " + name + " already exists: choose another name");
         }
         Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
         memory.members().created(name, now);
@@ -246,10 +240,7 @@ final class GroupRules {
             String more = others.size() == 1 ? "" : " (and " + (others.size() - 1) + " more)";
             throw new MetaException(
                     ErrorCode.SUBSCRIPTION_CONFLICT,
-                    "in group " + known.name() + " member " + others.first() + more + " subscribes to "
-                            + shown(known.subscriptions()) + " (version " + known.version() + ", revision "
-                            + known.revision() + "), but member " + member + " asks for " + shown(wanted)
-                            + ": subscribe all members alike, or give the new subscriptions a higher revision");
+                    "in group " + known.name() + " member " + others.first() + more + " subscribes to " + shown(known.subscriptions()) + " (version " + known.version() + ", revision " + known.revision() + "), but member " + member + " requests " + shown(wanted) + ": use the same subscriptions in all members, or give the new subscriptions a higher revision");
         }
         checkSure(known, memory, now);
     }
@@ -260,8 +251,7 @@ final class GroupRules {
         if (unsure > 0) {
             throw MetaException.later(
                     ErrorCode.BUSY,
-                    "the metadata leader is new and does not know yet whether group " + group.name()
-                            + " has live members; it will in " + unsure + " ms",
+                    "the metadata leader is new and does not know yet whether group " + group.name() + " has live members; retry in " + unsure + " ms",
                     Math.min(unsure, LONGEST_WAIT_MS));
         }
     }

@@ -176,7 +176,7 @@ public final class ImageStore {
         try {
             return parser.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
-            throw new UnreadableRecordException("a value of the metadata state is damaged: " + e.getMessage(), e);
+            throw new UnreadableRecordException("a value of the metadata state is corrupt: " + e.getMessage(), e);
         }
     }
 }

@@ -66,7 +66,7 @@ final class NodeRules {
 
     Decision heartbeat(NodeHeartbeatRequest request, MetadataImage image, LeaderMemory memory, long now) {
         Node node = current(image, request.getNodeId(), request.getEpoch());
-        Bounds.atMost("damaged replicas", request.getDamagedCount(), Bounds.MAX_DAMAGED);
+        Bounds.atMost("corrupt replicas", request.getDamagedCount(), Bounds.MAX_DAMAGED);
         int limit = replicaLimit(request.getMaxReplicas());
         memory.reports().declared(node.id(), limit);
         memory.nodes().heard(node.id(), now);
@@ -128,9 +128,7 @@ final class NodeRules {
         if (bound > 0) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    bound + " partitions of node " + id
-                            + " have nowhere to go, since all other nodes that are alive and not"
-                            + " draining have them already: start another node first");
+                    bound + " partitions of node " + id + " cannot be moved because every other live node that is not draining already has a replica:" + " start another node first");
         }
     }
 
@@ -159,7 +157,7 @@ final class NodeRules {
         if (node.epoch() != epoch) {
             throw new MetaException(
                     ErrorCode.FENCED,
-                    "node " + id + " registered again since (epoch " + node.epoch() + ", this is " + epoch + ")");
+                    "node " + id + " has registered again (current epoch " + node.epoch() + ", request epoch " + epoch + ")");
         }
         return node;
     }

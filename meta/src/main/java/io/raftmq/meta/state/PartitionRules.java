@@ -52,7 +52,7 @@ final class PartitionRules {
                 .map(id -> target(image, partition, id))
                 .toList();
         if (targets.stream().distinct().count() < targets.size()) {
-            throw new MetaException(ErrorCode.INVALID_PLACEMENT, "a node is named twice");
+            throw new MetaException(ErrorCode.INVALID_PLACEMENT, "a node is listed twice");
         }
         new ReplicaCapacity(image, reports).checkMove(topic.name(), partition, targets);
         boolean cancelled = targets.isEmpty();
@@ -63,7 +63,7 @@ final class PartitionRules {
                 && (partition.isRebuilding() || partition.replicas().size() < wanted)) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    "the partition gets back a replica that it lacks: that is not cancelled; name the nodes it is to be on");
+                    "this move restores a missing replica and cannot be cancelled; specify the target nodes instead");
         }
         MovePartitionResponse answer = MovePartitionResponse.getDefaultInstance();
         return targets.equals(partition.targets())

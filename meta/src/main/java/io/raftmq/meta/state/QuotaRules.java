@@ -20,7 +20,7 @@ final class QuotaRules {
     Decision alter(AlterQuotaRequest request, MetadataImage image) {
         io.raftmq.client.wire.proto.Quota asked = request.getQuota();
         if (asked.getKind() == QuotaKind.UNRECOGNIZED) {
-            throw new MetaException(ErrorCode.INVALID_ARGUMENT, "that kind of quota is not known here");
+            throw new MetaException(ErrorCode.INVALID_ARGUMENT, "unknown kind of quota");
         }
         String name = name(asked);
         Quota now = image.quotas().get(Quota.key(asked.getKind(), name));
@@ -44,7 +44,7 @@ final class QuotaRules {
                 limit("receive_bytes", asked.getReceiveBytes()));
         Bounds.check(
                 wanted.kind() != QuotaKind.QUOTA_GROUP || (wanted.sendMessages() == 0 && wanted.sendBytes() == 0),
-                "a consumer group sends nothing; set its receive limits");
+                "a consumer group has no send quota; set its receive limits instead");
         if (wanted.equals(now)) {
             return Decision.unchanged(done);
         }

@@ -38,11 +38,11 @@ final class TopicLimits {
     private static TopicConfig checked(TopicConfig config) {
         Bounds.check(
                 config.retentionMs() == TopicConfig.UNLIMITED || config.retentionMs() >= SHORTEST_RETENTION_MS,
-                "retention_ms is " + config.retentionMs() + "; it must be -1 (without limit) or at least "
+                "retention_ms is " + config.retentionMs() + "; it must be -1 (unlimited) or at least "
                         + SHORTEST_RETENTION_MS);
         Bounds.check(
                 config.retentionBytes() == TopicConfig.UNLIMITED || config.retentionBytes() > 0,
-                "retention_bytes is " + config.retentionBytes() + "; it must be -1 (without limit) or positive");
+                "retention_bytes is " + config.retentionBytes() + "; it must be -1 (unlimited) or positive");
         Bounds.check(config.flush() != FlushMode.UNRECOGNIZED, "flush must be SYNC or ASYNC");
         Bounds.range(
                 "max_message_bytes",

@@ -40,16 +40,16 @@ final class TopicRules {
         if (name.startsWith(DEAD_LETTERS)) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    "topic name " + name + ": names that begin with " + DEAD_LETTERS + " are dead letter queues");
+                    "topic name " + name + ": names that begin with " + DEAD_LETTERS + " are reserved for dead letter queues");
         }
         ByteString creation = request.getCreation();
-        Bounds.check(creation.isEmpty() || creation.size() == CREATION_BYTES, "creation has 0 or 16 bytes");
+        Bounds.check(creation.isEmpty() || creation.size() == CREATION_BYTES, "creation must have 0 or 16 bytes");
         Topic there = image.topic(name).orElse(null);
         if (there != null && !creation.isEmpty() && creation.equals(there.creation())) {
             return new Decision(List.of(), after -> created(after, name)); // the answer to the first attempt was lost
         }
         if (there != null) {
-            throw new MetaException(ErrorCode.TOPIC_EXISTS, "topic " + name + " exists");
+            throw new MetaException(ErrorCode.TOPIC_EXISTS, "topic " + name + " already exists");
         }
         Bounds.atMost("topics", image.topics().size() + 1, Bounds.MAX_TOPICS);
         int partitions = request.getPartitions() == 0 ? image.settings().defaultPartitions() : request.getPartitions();
@@ -110,8 +110,7 @@ final class TopicRules {
     private static MetaRecord grow(Topic topic, int wanted, MetadataImage image, NodeReports reports) {
         Bounds.check(
                 wanted > topic.partitions(),
-                "topic " + topic.name() + " has " + topic.partitions() + " partitions; there can only be more (asked: "
-                        + wanted + ")");
+                "topic " + topic.name() + " has " + topic.partitions() + " partitions; the number can only be increased (requested: " + wanted + ")");
         int more = wanted - topic.partitions();
         checkPartitions(wanted, more, image);
         Placer placer = new Placer(image, reports);
@@ -156,8 +155,7 @@ final class TopicRules {
         if (asked > placer.alive()) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    asked + " replicas were asked for, but only " + placer.alive()
-                            + " nodes are alive and not draining: ask for fewer, or start more nodes");
+                    asked + " replicas were requested, but only " + placer.alive() + " nodes are alive and not draining: request fewer, or start more nodes");
         }
         return asked;
     }
@@ -171,9 +169,8 @@ final class TopicRules {
         return MetaException.later(
                 ErrorCode.NOT_READY,
                 awaited.isEmpty()
-                        ? "no node is registered that may take replicas: start one"
-                        : "nodes " + awaited
-                                + " of the cluster have never registered: start them, or ask for fewer replicas",
+                        ? "no registered node can take replicas: start one"
+                        : "nodes " + awaited + " of the cluster have never registered: start them, or request fewer replicas",
                 RETRY_MS);
     }
 

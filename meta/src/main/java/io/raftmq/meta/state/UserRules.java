@@ -30,9 +30,7 @@ final class UserRules {
         if (image.featureLevel() < FeatureLevel.USERS) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "there are users from feature level " + FeatureLevel.USERS + " on, and the cluster is at "
-                            + image.featureLevel() + ": once every node runs this version, raftmq cluster alter"
-                            + " --feature-level " + FeatureLevel.USERS);
+                    "users require feature level " + FeatureLevel.USERS + ", and the cluster is at " + image.featureLevel() + ": once every node runs this version, run raftmq cluster alter --feature-level " + FeatureLevel.USERS);
         }
         String name = Bounds.user(request.getName());
         User now = image.users().get(name);
@@ -61,7 +59,7 @@ final class UserRules {
     }
 
     private static User created(AlterUserRequest request, @Nullable User now, MetadataImage image) {
-        Bounds.check(request.hasVerifier(), "a new user has a password");
+        Bounds.check(request.hasVerifier(), "a new user requires a password");
         User fresh = changed(
                 new User(
                         request.getName(),
@@ -72,7 +70,7 @@ final class UserRules {
                         NameSet.NONE),
                 request);
         if (now != null && !now.equals(fresh)) {
-            throw new MetaException(ErrorCode.USER_EXISTS, "there is a user " + request.getName() + " already");
+            throw new MetaException(ErrorCode.USER_EXISTS, "user " + request.getName() + " already exists");
         }
         if (now == null) {
             Bounds.atMost("users", image.users().size() + 1, Bounds.MAX_USERS);
@@ -81,7 +79,7 @@ final class UserRules {
     }
 
     private static User altered(AlterUserRequest request, @Nullable User now) {
-        Bounds.check(request.getAction() == UserAction.USER_ALTER, "that action on users is not known here");
+        Bounds.check(request.getAction() == UserAction.USER_ALTER, "unknown user action");
         if (now == null) {
             throw new MetaException(ErrorCode.UNKNOWN_USER, "there is no user " + request.getName());
         }
@@ -116,7 +114,7 @@ final class UserRules {
         Bounds.check(
                 asked.getStoredKey().size() == Scram.KEY_BYTES
                         && asked.getServerKey().size() == Scram.KEY_BYTES,
-                "both keys of a verifier have " + Scram.KEY_BYTES + " bytes");
+                "both keys of a verifier must have " + Scram.KEY_BYTES + " bytes");
         return new Verifier(asked.getSalt(), asked.getIterations(), asked.getStoredKey(), asked.getServerKey());
     }
 

@@ -68,6 +68,6 @@ class ChangesTest {
         }
         assertThatThrownBy(() -> ImageStore.load(state, 1))
                 .isInstanceOf(UnreadableRecordException.class)
-                .hasMessageContaining("damaged");
+                .hasMessageContaining("corrupt");
     }
 }

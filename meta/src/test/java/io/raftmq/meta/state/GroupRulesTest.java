@@ -66,7 +66,7 @@ class GroupRulesTest {
             }
             if (group == 15) {
                 assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> world.ask(ApiKey.SUBSCRIBE, large.build())))
-                        .hasMessageContaining("subscribes to too much");
+                        .hasMessageContaining("are too large");
                 break;
             }
             world.ask(ApiKey.SUBSCRIBE, large.build());

@@ -170,7 +170,7 @@ class NodeRulesTest {
         world.kill(3);
         DrainNodeRequest drain = DrainNodeRequest.newBuilder().setNodeId(3).build();
         assertThat(refused(ErrorCode.INVALID_PLACEMENT, () -> world.ask(ApiKey.DRAIN_NODE, drain)))
-                .hasMessageContaining("4 partitions of node 3 have nowhere to go")
+                .hasMessageContaining("4 partitions of node 3 cannot be moved")
                 .hasMessageContaining("start another node first");
         assertThat(world.create("meanwhile", 1, 0).getPartitions(0).getReplicasList())
                 .as("one replica is on the node that died, and leaves it with the others")

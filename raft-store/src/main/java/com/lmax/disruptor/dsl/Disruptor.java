@@ -36,7 +36,7 @@ public final class Disruptor<T> {
     @SuppressWarnings("varargs")
     public final EventHandlerGroup<T> handleEventsWith(EventHandler<? super T>... handlers) {
         if (handlers.length != 1 || handler != null) {
-            throw new IllegalArgumentException("a ring has one handler");
+            throw new IllegalArgumentException("a ring supports only one handler");
         }
         handler = handlers[0];
         return new EventHandlerGroup<>();
@@ -50,7 +50,7 @@ public final class Disruptor<T> {
     public RingBuffer<T> start() {
         if (handler == null || failures == null || ring != null) {
             throw new IllegalStateException(
-                    "a ring needs a handler of events and one of failures, and is started once");
+                    "a ring requires an event handler and an exception handler, and can be started only once");
         }
         ring = new RingBuffer<>(factory, size, place, handler, failures);
         return ring;

@@ -236,7 +236,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public long reclaim(double maxLiveShare) {
         if (!(maxLiveShare >= 0 && maxLiveShare <= 1)) {
-            throw new IllegalArgumentException("a share is between 0 and 1, not " + maxLiveShare);
+            throw new IllegalArgumentException("the share must be between 0 and 1, not " + maxLiveShare);
         }
         if (closed.get()) {
             throw new IllegalStateException("the log is closed");

@@ -110,15 +110,14 @@ public final class GroupView implements GroupLog {
         for (LogRecord record : records) {
             if (record.index() != expected) {
                 throw new IllegalArgumentException(
-                        index.group() + ": entry " + expected + " was due, entry " + record.index() + " was given");
+                        index.group() + ": expected entry " + expected + ", but got entry " + record.index());
             }
             if (record.term() < 1 || record.term() < term) {
                 throw new IllegalArgumentException(index.group() + ": entry " + expected + " of term " + record.term()
                         + " cannot follow term " + term);
             }
             if (record.payload().remaining() > maxPayload) {
-                throw new IllegalArgumentException(index.group() + ": entry " + expected + " has "
-                        + record.payload().remaining() + " bytes, a segment takes " + maxPayload);
+                throw new IllegalArgumentException(index.group() + ": entry " + expected + " has " + record.payload().remaining() + " bytes; a segment holds at most " + maxPayload);
             }
             expected++;
             term = record.term();
@@ -165,7 +164,7 @@ public final class GroupView implements GroupLog {
         }
         if (lastKept < index.first() - 1) {
             throw new IllegalArgumentException(
-                    index.group() + ": cannot cut to " + lastKept + ", the first entry is " + index.first());
+                    index.group() + ": cannot truncate to " + lastKept + ", the first entry is " + index.first());
         }
         writer.run(MarkerRequest.bounds(index, index.first(), lastKept, true));
     }

@@ -92,12 +92,12 @@ final class Recovery {
             if (neverUsed) {
                 files.disk().delete(name);
             } else {
-                groups.damage("the header of " + name + " is damaged, and no telling whose entries it holds");
+                groups.damage("the header of " + name + " is corrupt, and the groups whose entries it holds cannot be determined");
             }
             return null;
         }
         if (!block.equals(header.encode().limit(block.limit()))) {
-            LOG.warn("log: one copy of the header of {} was damaged and is written anew", name);
+            LOG.warn("log: one copy of the header of {} was corrupt and has been rewritten", name);
             file.write(header.encode(), 0);
             file.force();
         }
@@ -171,7 +171,7 @@ final class Recovery {
 
     /** What was cut must not be met again. Until a sidecar tells of damage, it may be the only sign of it. */
     private void wipe(Segment segment, long end) throws IOException {
-        LOG.info("log: a torn write was cut from {} at {}", Segment.name(segment.start()), segment.end());
+        LOG.info("log: a torn write was truncated from {} at {}", Segment.name(segment.start()), segment.end());
         files.wipeTail(segment, end);
         segment.force();
     }

@@ -64,7 +64,7 @@ final class UncachedFile implements DiskFile {
             window.limit(length);
         }
         if (at >= windowStart + length) {
-            throw new EOFException("nothing at " + at);
+            throw new EOFException("no data at position " + at);
         }
         bytesRead.accept(length);
     }
@@ -103,6 +103,6 @@ final class UncachedFile implements DiskFile {
     public void close() {}
 
     private static UnsupportedOperationException readOnly() {
-        return new UnsupportedOperationException("this view only reads");
+        return new UnsupportedOperationException("this view is read-only");
     }
 }

@@ -131,7 +131,7 @@ final class Admission implements RequestGate {
         }
         finish(persist.apply(point).thenRun(() -> {
             joinPoint = point;
-            LOG.info("{}: joins in term {} at index {}", group, point.term(), point.index());
+            LOG.info("{}: joining in term {} at index {}", group, point.term(), point.index());
         }));
     }
 

@@ -50,11 +50,11 @@ final class ConfigurationCodec {
             GroupConfiguration configuration =
                     new GroupConfiguration(in.readLong(), in.readLong(), read(in), read(in), read(in), read(in));
             if (in.available() > 0) {
-                throw new IllegalArgumentException("a configuration with bytes behind its end");
+                throw new IllegalArgumentException("a configuration has trailing bytes");
             }
             return configuration;
         } catch (IOException e) {
-            throw new IllegalArgumentException("a configuration that is cut short", e);
+            throw new IllegalArgumentException("a configuration is truncated", e);
         }
     }
 

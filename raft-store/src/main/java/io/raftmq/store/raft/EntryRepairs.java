@@ -279,7 +279,7 @@ final class EntryRepairs implements AutoCloseable {
         attempts.forEach(attempt -> attempt.complete(new Outcome("the node is stopping", Map.of())));
         try {
             if (!threads.awaitTermination(1, TimeUnit.MINUTES)) {
-                LOG.warn("a repair has not ended for a minute");
+                LOG.warn("a repair is still running after a minute");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -110,7 +110,7 @@ public final class GroupHost implements AutoCloseable {
     public RaftGroup start(GroupOptions options, GroupListener listener) {
         return exclusively(options.id(), () -> {
             if (groups.containsKey(options.id())) {
-                throw new IllegalStateException(options.id() + ": runs already on this node");
+                throw new IllegalStateException(options.id() + ": already running on this node");
             }
             boolean hasCorruptEntries = RepairingReads.admit(resources, options.id());
             HostedGroup group = make(options, listener);
@@ -303,7 +303,7 @@ public final class GroupHost implements AutoCloseable {
             try {
                 opened.get(i).close();
             } catch (Exception e) {
-                LOG.warn("closing after a failed open failed, too", e);
+                LOG.warn("cleanup after a failed open also failed", e);
             }
         }
     }

@@ -215,7 +215,7 @@ final class GroupLogStorage implements LogStorage {
                 return;
             } catch (LogFullException e) {
                 if (!waitsForRoom) {
-                    LOG.warn("{}: waits for room on the disk: {}", group.id(), e.getMessage());
+                    LOG.warn("{}: waiting for free disk space: {}", group.id(), e.getMessage());
                     waitsForRoom = true;
                 }
                 if (stopped.await(FULL_DISK_RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -247,7 +247,7 @@ final class GroupLogStorage implements LogStorage {
                         index,
                         term,
                         ByteBuffer.wrap(ConfigurationCodec.encode(GroupConfiguration.of(entry))));
-            case ENTRY_TYPE_UNKNOWN -> throw new IllegalArgumentException("entry " + index + " has no known type");
+            case ENTRY_TYPE_UNKNOWN -> throw new IllegalArgumentException("entry " + index + " has an unknown type");
         };
     }
 
@@ -274,6 +274,6 @@ final class GroupLogStorage implements LogStorage {
                 return entry;
             }
         }
-        throw new IllegalStateException("a record of no known kind: " + record.kind());
+        throw new IllegalStateException("unknown record kind: " + record.kind());
     }
 }

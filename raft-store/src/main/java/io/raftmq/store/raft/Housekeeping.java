@@ -36,7 +36,7 @@ final class Housekeeping implements AutoCloseable {
         clock.shutdown();
         try {
             if (!clock.awaitTermination(1, TimeUnit.MINUTES)) {
-                LOG.warn("{}: housekeeping has not ended for a minute", node);
+                LOG.warn("{}: housekeeping is still running after a minute", node);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -54,7 +54,7 @@ final class Housekeeping implements AutoCloseable {
             work.run();
         } catch (RuntimeException | Error e) {
             // It would end the schedule without a word.
-            LOG.error("{}: housekeeping failed, it goes on", node, e);
+            LOG.error("{}: housekeeping failed and will be retried", node, e);
         }
     }
 }

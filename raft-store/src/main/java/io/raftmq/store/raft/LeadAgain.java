@@ -45,7 +45,7 @@ final class LeadAgain {
         @Override
         public void run(Status status) {
             if (!status.isOk()) {
-                LOG.info("{}: cannot lead on in term {} at once: {}", group, term, status);
+                LOG.info("{}: cannot resume leadership in term {} immediately: {}", group, term, status);
                 failed(this, status);
             }
         }
@@ -87,7 +87,7 @@ final class LeadAgain {
         try {
             Tasks.apply(node, new Task(ByteBuffer.allocate(0), current, current.term));
         } catch (IllegalStateException e) {
-            LOG.info("{}: does not lead on, the replica is being stopped: {}", group, e.getMessage());
+            LOG.info("{}: not resuming leadership because the replica is stopping: {}", group, e.getMessage());
             marker = null;
         }
     }

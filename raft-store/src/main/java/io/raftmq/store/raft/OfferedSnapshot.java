@@ -125,7 +125,7 @@ final class OfferedSnapshot extends SnapshotReader {
             try {
                 return state.read(offset, most);
             } catch (StateException givenUp) {
-                throw new IOException("the snapshot is not offered any more", givenUp);
+                throw new IOException("the snapshot is no longer available", givenUp);
             }
         }
 

@@ -27,7 +27,7 @@ final class Proposals {
     void propose(ByteBuffer payload, long expectedTerm, Proposal proposal) {
         int bytes = payload.remaining();
         if (bytes == 0 || bytes > RaftGroup.MAX_PAYLOAD_BYTES) {
-            refuse(proposal, "an entry has 1 to " + RaftGroup.MAX_PAYLOAD_BYTES + " bytes, not " + bytes);
+            refuse(proposal, "an entry must have 1 to " + RaftGroup.MAX_PAYLOAD_BYTES + " bytes, not " + bytes);
         } else if (!leadership.leadsIn(expectedTerm)) {
             refuse(proposal, "this replica does not lead in term " + expectedTerm);
         } else if (!budget.take(bytes)) {

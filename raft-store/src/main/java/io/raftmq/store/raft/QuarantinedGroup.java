@@ -160,6 +160,6 @@ final class QuarantinedGroup implements HostedGroup {
     }
 
     private String refusal() {
-        return id + ": this replica is out of action: " + why;
+        return id + ": this replica is offline: " + why;
     }
 }

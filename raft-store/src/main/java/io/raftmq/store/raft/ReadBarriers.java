@@ -65,7 +65,7 @@ final class ReadBarriers {
         }
         return barrier.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).handle((done, failure) -> {
             if (failure instanceof TimeoutException) {
-                throw new NotLeaderException(id + ": no majority answered within " + PATIENCE_SECONDS + " s");
+                throw new NotLeaderException(id + ": no quorum responded within " + PATIENCE_SECONDS + " s");
             } else if (failure != null) {
                 throw new CompletionException(failure);
             }
@@ -94,7 +94,7 @@ final class ReadBarriers {
 
         @Override
         public void dropped() {
-            barrier.completeExceptionally(new NotLeaderException(id + ": the leadership ended meanwhile"));
+            barrier.completeExceptionally(new NotLeaderException(id + ": leadership was lost during the read"));
         }
     }
 }

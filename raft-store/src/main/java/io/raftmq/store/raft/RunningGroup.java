@@ -417,7 +417,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (stopped.get() || !quarantined.compareAndSet(false, true)) {
             return;
         }
-        LOG.error("{}: this replica is taken out of action: {}", id(), why, cause);
+        LOG.error("{}: this replica is taken offline: {}", id(), why, cause);
         String reason = cause == null ? why : why + ": " + cause.getMessage();
         delivery.closeAfter(() -> {
             if (leadership.leads()) {

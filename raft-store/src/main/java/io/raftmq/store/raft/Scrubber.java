@@ -183,7 +183,7 @@ public final class Scrubber {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
-                LOG.warn("scrub: a pass has not ended for a minute");
+                LOG.warn("scrub: a pass has not stopped after a minute");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

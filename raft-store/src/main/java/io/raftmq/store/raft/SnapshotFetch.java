@@ -102,13 +102,13 @@ final class SnapshotFetch extends SnapshotCopier {
             if (mark != null && fetchState()) {
                 StateFile state = StateFile.verified(file, group);
                 if (state.appliedIndex() < mark.getLastIncludedIndex()) {
-                    throw new StateException("the state fetched ends at " + state.appliedIndex() + ", before the mark "
+                    throw new StateException("the fetched state ends at " + state.appliedIndex() + ", before the snapshot index "
                             + mark.getLastIncludedIndex());
                 }
                 fetched = new FetchedSnapshot(mark, state, file);
             }
         } catch (StateException | IOException | UncheckedIOException e) {
-            LOG.warn("{}: fetching a snapshot failed, it will be tried again", group, e);
+            LOG.warn("{}: fetching a snapshot failed and will be retried", group, e);
             setError(RaftError.EINTERNAL, "fetching the snapshot failed: %s", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -83,7 +83,7 @@ final class Successors {
             return CompletableFuture.completedFuture(null);
         }
         if (!canTakeOver(to)) {
-            return refused(to + " cannot take over now: it is no voter, does not answer, or is far behind");
+            return refused(to + " cannot take over now: it is not a voter, does not respond, or lags too far");
         }
         Status status = nodeOptions.transfer(node, Peers.toJraft(to));
         return status.isOk() ? CompletableFuture.completedFuture(null) : refused(status.getErrorMsg());

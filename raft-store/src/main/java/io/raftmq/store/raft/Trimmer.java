@@ -103,7 +103,7 @@ final class Trimmer {
 
     private void failed(long target, Throwable failure) {
         if (node.getNodeState().isActive()) {
-            LOG.warn("{}: trimming to {} failed, it will be tried again", group, target + 1, failure);
+            LOG.warn("{}: trimming to {} failed and will be retried", group, target + 1, failure);
         }
     }
 

@@ -82,7 +82,7 @@ final class Database implements AutoCloseable {
             RocksDB rocks = RocksDB.open(rocksOptions, options.directory().toString());
             return new Database(rocks, List.of(rocksOptions, work, filter, cache), faults, room);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make or read the state directory " + options.directory(), e);
+            throw new UncheckedIOException("cannot create or read the state directory " + options.directory(), e);
         } catch (RocksDBException e) {
             throw new StateException("cannot open the state in " + options.directory() + ": " + explain(e), e);
         }
@@ -200,7 +200,7 @@ final class Database implements AutoCloseable {
 
     /** Whether the disk has room for a flush. */
     boolean hasRoom() {
-        return use("look for room", db -> room.takes(db.getLongProperty("rocksdb.cur-size-all-mem-tables")));
+        return use("check for free space", db -> room.takes(db.getLongProperty("rocksdb.cur-size-all-mem-tables")));
     }
 
     /** Whether everything that was written before is on disk now; not if the disk has no room for it. */
@@ -264,7 +264,7 @@ final class Database implements AutoCloseable {
             try {
                 beforeFlush.run();
             } catch (RuntimeException e) {
-                faults.fatal("syncing what the state is about to hold", e);
+                faults.fatal("fsyncing the log before a state flush", e);
             }
         }
 

@@ -46,7 +46,7 @@ final class ManifestCheck {
         Path manifest = directory.resolve(NAME.matcher(name).matches() ? name : "");
         if (!Files.isRegularFile(manifest)) {
             throw new StateException(
-                    "the state is damaged: " + current + " names no manifest that exists. " + Corruption.ADVICE);
+                    "the state is corrupt: " + current + " does not name an existing manifest. " + Corruption.ADVICE);
         }
         try (InputStream in = Files.newInputStream(manifest)) {
             byte[] block = in.readNBytes(BLOCK_BYTES);
@@ -63,8 +63,7 @@ final class ManifestCheck {
             int length = (block[at + LENGTH_AT] & 0xFF) | (block[at + LENGTH_AT + 1] & 0xFF) << 8;
             int kind = block[at + KIND_AT] & 0xFF;
             if (kind > LAST_KIND) {
-                throw new StateException("the state is damaged: " + manifest + " has a record of kind " + kind
-                        + " at byte " + (start + at) + ". " + Corruption.ADVICE);
+                throw new StateException("the state is corrupt: " + manifest + " has a record of kind " + kind + " at byte " + (start + at) + ". " + Corruption.ADVICE);
             }
             if (kind == NO_KIND) {
                 return;

@@ -54,7 +54,7 @@ public final class RocksGroupState implements GroupState {
     @Override
     public synchronized StateBatch newBatch() {
         if (!batchOpen.compareAndSet(false, true)) {
-            throw new IllegalStateException(group + ": a state batch is open already");
+            throw new IllegalStateException(group + ": a state batch is already open");
         }
         return new RocksStateBatch(this, generation, gathered);
     }
@@ -158,7 +158,7 @@ public final class RocksGroupState implements GroupState {
         }
         if (next.index() <= applied.index()) {
             throw new IllegalArgumentException(
-                    group + ": entry " + next.index() + " is applied already, the state is at " + applied.index());
+                    group + ": entry " + next.index() + " is already applied; the state is at " + applied.index());
         }
     }
 

@@ -89,7 +89,7 @@ final class RocksStateBatch implements StateBatch {
 
     private void checkOpen() {
         if (closed) {
-            throw new IllegalStateException("the batch was committed or closed already");
+            throw new IllegalStateException("the batch is already committed or closed");
         }
     }
 }

@@ -47,14 +47,14 @@ final class Room {
     /** RocksDB found no room. It looks for some every few seconds, and takes writes again when it has flushed. */
     void missed() {
         if (!missing.getAndSet(true)) {
-            LOG.warn("state: the disk has no room for a flush, which waits; what is not flushed is in the log");
+            LOG.warn("state: the flush is waiting for free disk space; unflushed changes are safe in the log");
         }
     }
 
     /** RocksDB found room. */
     void found() {
         if (missing.get() && missing.getAndSet(false)) {
-            LOG.info("state: the disk has room again");
+            LOG.info("state: disk space is available again");
         }
     }
 
@@ -62,11 +62,11 @@ final class Room {
     void await(String what) {
         try {
             if (closing.await(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new StateException("the state is being closed, and the disk has no room to " + what);
+                throw new StateException("the state is being closed, and there is not enough disk space to " + what);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StateException("interrupted while the disk had no room to " + what, e);
+            throw new StateException("interrupted while waiting for disk space to " + what, e);
         }
     }
 

@@ -29,7 +29,7 @@ public final class StateFile {
     public static StateFile verified(Path path, GroupId group) {
         StateStream.Header header = read(path, (key, value) -> {});
         if (!header.group().equals(group)) {
-            throw new StateException(group + ": the state fetched is that of " + header.group());
+            throw new StateException(group + ": the fetched state belongs to group " + header.group());
         }
         return new StateFile(path, header);
     }
@@ -75,7 +75,7 @@ public final class StateFile {
                     count += entries(body, entries);
                 } else if (kind == StateStream.END && body.remaining() == Long.BYTES && body.getLong() == count) {
                     if (in.read() >= 0) {
-                        throw new StateException("the fetched state goes on behind its end");
+                        throw new StateException("the fetched state has trailing bytes");
                     }
                     return header;
                 } else {
@@ -83,7 +83,7 @@ public final class StateFile {
                 }
             }
         } catch (EOFException e) {
-            throw new StateException("the fetched state is cut short: fetch it again", e);
+            throw new StateException("the fetched state is truncated: fetch it again", e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class StateFile {
         int count = 0;
         while (body.hasRemaining()) {
             if (body.remaining() < 2 * Integer.BYTES) {
-                throw new StateException("the fetched state has a broken entry");
+                throw new StateException("the fetched state has a malformed entry");
             }
             int keyLength = body.getInt();
             int valueLength = body.getInt();

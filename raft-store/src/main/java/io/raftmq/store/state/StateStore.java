@@ -94,7 +94,7 @@ public final class StateStore implements AutoCloseable {
             batch.put(StateKeys.ofGroup(StateKeys.ERASING, id), new byte[0]);
             database.write(batch);
         } catch (RocksDBException e) {
-            throw new StateException(id + ": the erasure could not be noted", e);
+            throw new StateException(id + ": the erasure could not be recorded", e);
         }
         flush();
     }
@@ -211,7 +211,7 @@ public final class StateStore implements AutoCloseable {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot tell how much of the disk is free", e);
+            throw new UncheckedIOException("cannot determine the disk's free space", e);
         }
     }
 
@@ -233,7 +233,7 @@ public final class StateStore implements AutoCloseable {
                     ByteBuffer.allocate(Integer.BYTES).putInt(generation).array());
             database.write(batch);
         } catch (RocksDBException e) {
-            throw new StateException(id + ": the first generation could not be noted", e);
+            throw new StateException(id + ": the first generation could not be recorded", e);
         }
     }
 
@@ -258,7 +258,7 @@ public final class StateStore implements AutoCloseable {
                 throw new StateException("the format version could not be written", e);
             }
             if (!database.flush()) {
-                throw new StateException("the disk has no room for a new state: add space");
+                throw new StateException("not enough disk space for a new state: add space");
             }
         } else if (found.length != 1 || found[0] != FORMAT_VERSION) {
             throw new StateException("the state has format " + (found.length == 0 ? "none" : found[0])

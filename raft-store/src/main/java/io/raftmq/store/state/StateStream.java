@@ -55,7 +55,7 @@ final class StateStream {
             try {
                 return new Header(new GroupId(body.getLong(), body.getInt()), body.getLong(), body.getLong());
             } catch (IllegalArgumentException e) {
-                throw new StateException("a state stream of a group that cannot be", e);
+                throw new StateException("the state stream has an invalid group id", e);
             }
         }
     }

@@ -31,7 +31,7 @@ final class InboundCall implements RpcContext, Connection {
         if (answered.compareAndSet(false, true)) {
             link.answer(request, (Message) response);
         } else {
-            log.warn("[{}] a second answer to one request was dropped: {}", link, response.getClass());
+            log.warn("[{}] a duplicate response to a request was dropped: {}", link, response.getClass());
         }
     }
 

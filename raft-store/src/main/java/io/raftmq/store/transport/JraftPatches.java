@@ -95,7 +95,7 @@ public final class JraftPatches {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this version of JRaft is another than RaftMQ was made for: " + e, e);
+            throw new IllegalStateException("this JRaft version is not the one RaftMQ was built for: " + e, e);
         }
     }
 }

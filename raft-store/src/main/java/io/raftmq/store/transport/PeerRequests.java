@@ -100,7 +100,7 @@ public final class PeerRequests {
         }
         Message refusal = response instanceof GetFileResponse file ? file.getErrorResponse() : response;
         if (!(refusal instanceof ErrorResponse error)) {
-            result.completeExceptionally(new IOException(what + " did not answer: " + failure, failure));
+            result.completeExceptionally(new IOException(what + " did not respond: " + failure, failure));
         } else if (error.getErrorCode() == RaftError.EREQUEST.getNumber()) {
             result.completeExceptionally(new UnsupportedException(what + " is not supported"));
         } else {

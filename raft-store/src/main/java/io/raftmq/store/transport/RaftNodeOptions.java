@@ -192,7 +192,7 @@ public final class RaftNodeOptions extends NodeOptions {
         }
         this.node = node;
         if (!node.init(this)) {
-            throw new IllegalStateException("JRaft refuses, its log says why");
+            throw new IllegalStateException("JRaft refused; see its log lines for the reason");
         }
         JraftPatches.cut(node);
         PayloadBypass.install(

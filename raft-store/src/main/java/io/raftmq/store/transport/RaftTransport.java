@@ -174,7 +174,7 @@ public final class RaftTransport implements AutoCloseable {
         try {
             var unused = clock.schedule(() -> lanes.urgent.execute(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            log.debug("[{}] closing: nothing is scheduled any more", address());
+            log.debug("[{}] closing: no more tasks are scheduled", address());
         }
     }
 

@@ -67,7 +67,7 @@ final class RequestDispatcher implements RequestSink {
             }
             Route route = routes.get(MessageType.of(request));
             if (route == null) {
-                throw new FrameException(MessageType.of(request) + " is no request");
+                throw new FrameException(MessageType.of(request) + " is not a request");
             }
             run(route.lane, from, frame, call, () -> {
                 if (request instanceof RequestVoteRequest vote && vote.getPreVote()) {

@@ -70,7 +70,7 @@ final class Strand {
             try {
                 next.body.run();
             } catch (RuntimeException | Error e) {
-                log.error("a task failed; what is behind it goes on", e);
+                log.error("a task failed; later tasks continue", e);
             }
         }
     }

@@ -95,7 +95,7 @@ final class CommitLogTest {
         GroupLog group = log.group(A);
         assertThatThrownBy(() -> group.append(Entries.run(2, 3, 1, 10), true))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("entry 1 was due");
+                .hasMessageContaining("expected entry 1");
         List<LogRecord> holed = new ArrayList<>(Entries.run(1, 2, 1, 10));
         holed.addAll(Entries.run(4, 4, 1, 10));
         assertThatThrownBy(() -> group.append(holed, true)).isInstanceOf(IllegalArgumentException.class);
@@ -114,7 +114,7 @@ final class CommitLogTest {
     void aRecordThatFitsNoSegmentIsRefused() {
         assertThatThrownBy(() -> log.group(A).append(Entries.run(1, 1, 1, 64 << 10), true))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a segment takes");
+                .hasMessageContaining("a segment holds at most");
         int largest = (64 << 10) - 2000;
         log.group(A).append(Entries.run(1, 3, 1, largest), true);
         expect(A, 1, 3, 1, largest);

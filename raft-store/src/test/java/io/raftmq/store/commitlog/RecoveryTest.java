@@ -258,7 +258,7 @@ final class RecoveryTest {
         }
         assertThatThrownBy(this::newLog)
                 .isInstanceOf(UnsupportedFormatException.class)
-                .hasMessageContaining("start the newer version");
+                .hasMessageContaining("run the newer version");
     }
 
     @Test
@@ -269,7 +269,7 @@ final class RecoveryTest {
         assertThat(faults.fatal).singleElement().asString().contains("writing the log");
         assertThatThrownBy(() -> log.group(B).append(Entries.run(4, 4, 1, 10), false))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("takes nothing more");
+                .hasMessageContaining("accepts no more writes");
         assertThat(log.group(A).syncedIndex()).isEqualTo(6);
     }
 

@@ -39,7 +39,7 @@ class ConfigurationCodecTest {
     void bytesBehindTheEndAndOtherVersionsAreRefused() {
         byte[] encoded = ConfigurationCodec.encode(JOINT);
         assertThatThrownBy(() -> ConfigurationCodec.decode(ByteBuffer.wrap(Arrays.copyOf(encoded, encoded.length + 1))))
-                .hasMessageContaining("behind its end");
+                .hasMessageContaining("trailing bytes");
         encoded[0] = 9;
         assertThatThrownBy(() -> ConfigurationCodec.decode(ByteBuffer.wrap(encoded)))
                 .hasMessageContaining("version 9");

@@ -55,7 +55,7 @@ class ManifestCheckTest {
 
         assertThatThrownBy(this::open)
                 .isInstanceOf(StateException.class)
-                .hasMessageContaining("the state is damaged")
+                .hasMessageContaining("the state is corrupt")
                 .hasMessageContaining("kind 5 at byte 0");
     }
 

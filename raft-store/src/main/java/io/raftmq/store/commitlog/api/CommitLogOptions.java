@@ -42,7 +42,7 @@ public record CommitLogOptions(
         require(relocateShare >= 0 && relocateShare <= 0.5, "relocateShare must be between 0 and 0.5");
         require(
                 maxBytes / segmentBytes >= reservedSegments + 2L,
-                "maxBytes must hold reservedSegments and two segments more");
+                "maxBytes must hold reservedSegments plus two segments");
     }
 
     /**

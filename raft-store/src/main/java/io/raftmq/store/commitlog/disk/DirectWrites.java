@@ -40,7 +40,7 @@ public final class DirectWrites implements AutoCloseable {
             taken.write(Blocks.allocate((int) block, (int) block), 0);
             return (int) block;
         } catch (IOException | UnsupportedOperationException refused) {
-            LOG.info("log: {} takes no direct writes ({}): the page cache is used", directory, refused.toString());
+            LOG.info("log: {} does not support direct I/O ({}); using the page cache", directory, refused.toString());
             return 1;
         } finally {
             Files.deleteIfExists(probe);

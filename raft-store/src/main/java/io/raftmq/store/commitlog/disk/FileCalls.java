@@ -32,7 +32,7 @@ final class FileCalls {
             Native.register(FileCalls.class, NativeLibrary.getProcess());
             return true;
         } catch (LinkageError | RuntimeException otherSystem) {
-            LOG.info("log: space cannot be reserved here ({}): zeroes are written instead", otherSystem.toString());
+            LOG.info("log: space cannot be preallocated ({}); writing zeroes instead", otherSystem.toString());
             return false;
         }
     }

@@ -30,7 +30,7 @@ public final class HugePages {
             Native.register(HugePages.class, NativeLibrary.getProcess());
             return true;
         } catch (LinkageError | RuntimeException otherSystem) {
-            LOG.info("log: huge pages cannot be asked for here ({})", otherSystem.toString());
+            LOG.info("log: huge pages are not available ({})", otherSystem.toString());
             return false;
         }
     }

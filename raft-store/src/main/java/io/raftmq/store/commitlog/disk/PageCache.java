@@ -37,7 +37,7 @@ public final class PageCache {
         for (long done = 0; done < bytes; ) {
             done += file.transferTo(position + done, bytes - done, nowhere);
             if (done < bytes && position + done >= file.size()) {
-                throw new EOFException("nothing at " + (position + done));
+                throw new EOFException("no data at position " + (position + done));
             }
         }
     }

@@ -65,7 +65,7 @@ final class RealFile implements DiskFile {
         while (into.hasRemaining()) {
             int n = channel.read(into, at);
             if (n < 0) {
-                throw new EOFException("nothing at " + at);
+                throw new EOFException("no data at position " + at);
             }
             at += n;
         }

@@ -93,7 +93,7 @@ final class DirectReads {
     private void failed(Segment segment, IOException why) {
         if (failed.incrementAndGet() == 1) {
             LOG.warn(
-                    "log: a read of {} past the page cache failed, and is left to the cache; later ones are only counted: {}",
+                    "log: a direct read of {} failed; falling back to the page cache. Further failures are only" + " counted: {}",
                     Segment.name(segment.start()),
                     why.toString());
         }

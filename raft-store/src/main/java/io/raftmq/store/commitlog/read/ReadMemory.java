@@ -53,7 +53,7 @@ final class ReadMemory {
                 memory = system.apply(units * UNIT);
             } catch (OutOfMemoryError refused) {
                 LOG.warn(
-                        "log: all is read through the page cache until the node starts again: {}",
+                        "log: direct reads are disabled until the node restarts: {}",
                         refused.getMessage());
                 units = 0;
             }

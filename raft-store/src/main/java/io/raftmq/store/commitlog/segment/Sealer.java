@@ -22,7 +22,7 @@ public final class Sealer {
             moveTables(contents);
             files.trim(segment);
         } catch (IOException e) {
-            LOG.warn("log: {} could not be sealed; it is used as it is", Segment.name(segment.start()), e);
+            LOG.warn("log: {} could not be sealed and is used unsealed", Segment.name(segment.start()), e);
         } finally {
             segment.settle(contents);
         }
@@ -37,7 +37,7 @@ public final class Sealer {
         try {
             return rebuild(segment);
         } catch (IOException e) {
-            LOG.warn("log: the index of {} is damaged and cannot be rebuilt", Segment.name(segment.start()), e);
+            LOG.warn("log: the index of {} is corrupt and cannot be rebuilt", Segment.name(segment.start()), e);
             return false;
         }
     }
@@ -60,7 +60,7 @@ public final class Sealer {
         }
         // The old one stays open: others may be reading from it.
         segment.sealed(Sidecar.write(files.disk(), segment.header(), old.end(), found.contents()));
-        LOG.warn("log: the index of {} was damaged and has been rebuilt", Segment.name(segment.start()));
+        LOG.warn("log: the index of {} was corrupt and has been rebuilt", Segment.name(segment.start()));
         return true;
     }
 

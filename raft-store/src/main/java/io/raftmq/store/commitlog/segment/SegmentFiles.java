@@ -129,7 +129,7 @@ public final class SegmentFiles {
             diskLeft = disk.usableBytes();
             while (isShort() && dropSpare()) {}
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot tell how much of the disk is free", e);
+            throw new UncheckedIOException("cannot determine the disk's free space", e);
         }
     }
 
@@ -176,7 +176,7 @@ public final class SegmentFiles {
             segments.put(header.start(), segment);
             return segment;
         } catch (IOException e) {
-            LOG.warn("log: {} cannot be written again, a new file takes its place", spare.name(), e);
+            LOG.warn("log: {} cannot be reused; creating a new file instead", spare.name(), e);
             spares.discard(spare.name());
             spares.discard(name);
             return null;
@@ -268,7 +268,7 @@ public final class SegmentFiles {
         try {
             background.execute(() -> unlink(segment));
         } catch (RejectedExecutionException closed) {
-            LOG.info("log: closed before {} was deleted; the next start will", Segment.name(segment.start()));
+            LOG.info("log: closed before {} was deleted; it will be deleted at the next start", Segment.name(segment.start()));
         }
     }
 
@@ -286,16 +286,14 @@ public final class SegmentFiles {
             }
             give(segment.allocated());
         } catch (IOException e) {
-            LOG.warn("log: {} could not be deleted; the next start will", Segment.name(segment.start()), e);
+            LOG.warn("log: {} could not be deleted; it will be deleted at the next start", Segment.name(segment.start()), e);
         }
     }
 
     private void take(long size) {
         measureDisk();
         if (size > left()) {
-            throw new LogFullException("the log needs " + size + " bytes more, and " + left() + " are left of "
-                    + "its limit of " + options.maxBytes() + " and the disk's " + diskLeft
-                    + ": shorten retention, or add space");
+            throw new LogFullException("the log needs " + size + " more bytes, but only " + left() + " are available (log limit " + options.maxBytes() + ", free on disk " + diskLeft + "): shorten retention, or add space");
         }
         while (size > leftBesideSpares() && dropSpare()) {}
         bytes.addAndGet(size);
@@ -311,7 +309,7 @@ public final class SegmentFiles {
 
     private LogFullException noRoom(long size, IOException cause) {
         give(size);
-        LogFullException full = new LogFullException("the disk took no " + size + " bytes more: " + cause.getMessage());
+        LogFullException full = new LogFullException("cannot allocate " + size + " more bytes on the disk: " + cause.getMessage());
         full.initCause(cause);
         return full;
     }

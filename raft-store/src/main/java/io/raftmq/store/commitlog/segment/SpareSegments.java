@@ -67,7 +67,7 @@ final class SpareSegments {
         try {
             disk.rename(name, spare.name);
         } catch (IOException e) {
-            LOG.warn("log: {} cannot be kept to be written again", name, e);
+            LOG.warn("log: {} cannot be kept for reuse", name, e);
             return false;
         }
         try {
@@ -75,7 +75,7 @@ final class SpareSegments {
             disk.syncDirectory();
             add(spare);
         } catch (IOException e) {
-            LOG.warn("log: {} cannot be kept to be written again", name, e);
+            LOG.warn("log: {} cannot be kept for reuse", name, e);
             discard(spare.name);
         }
         return true;
@@ -108,7 +108,7 @@ final class SpareSegments {
         try {
             deleted.delete(spare.name);
         } catch (IOException e) {
-            LOG.warn("log: {} could not be deleted; the next start will look at it again", spare.name, e);
+            LOG.warn("log: {} could not be deleted; retrying at the next start", spare.name, e);
         }
         return spare.size;
     }
@@ -117,7 +117,7 @@ final class SpareSegments {
         try {
             disk.delete(name);
         } catch (IOException e) {
-            LOG.warn("log: {} could not be deleted; the next start will look at it again", name, e);
+            LOG.warn("log: {} could not be deleted; retrying at the next start", name, e);
         }
     }
 }

@@ -51,7 +51,7 @@ public final class LogCore {
         List<SyncRequest> syncs = new ArrayList<>();
         for (Request request : requests) {
             if (failure != null) {
-                request.fail(new IllegalStateException("the log has failed and takes nothing more", failure));
+                request.fail(new IllegalStateException("the log has failed and accepts no more writes", failure));
             } else if (request instanceof VoteRequest ballot) {
                 ballots.add(ballot);
             } else if (request instanceof ExclusiveTask task) {
@@ -76,7 +76,7 @@ public final class LogCore {
             run("writing the log", writes, () -> writer.write(writes));
         }
         if (!syncs.isEmpty()) {
-            run("syncing the log", syncs, writer::settle);
+            run("fsyncing the log", syncs, writer::settle);
         }
     }
 
@@ -86,7 +86,7 @@ public final class LogCore {
     }
 
     void sync() {
-        run("syncing the log", List.of(), writer::sync);
+        run("fsyncing the log", List.of(), writer::sync);
     }
 
     /** Nothing came for a while. */
@@ -114,7 +114,7 @@ public final class LogCore {
             try {
                 more[0] = reclaimer.step(shareToEmpty());
             } catch (LogFullException full) {
-                LOG.warn("log: space cannot be given back: {}", full.getMessage());
+                LOG.warn("log: space cannot be reclaimed: {}", full.getMessage());
             }
         });
         emptying = more[0];

@@ -57,7 +57,7 @@ final class RealThreads implements LogThreads {
         background.shutdown();
         try {
             if (!background.awaitTermination(BACKGROUND_END_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the log's background work did not end");
+                throw new IllegalStateException("the log's background tasks did not stop");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

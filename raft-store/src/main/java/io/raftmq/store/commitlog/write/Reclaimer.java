@@ -140,7 +140,7 @@ public final class Reclaimer {
         writer.write(markers);
         for (LogRequest marker : markers) {
             if (marker.failed()) {
-                throw new LogFullException("no room is left for freeing space: add some");
+                throw new LogFullException("not enough free space to reclaim segments: add disk space");
             }
         }
         writer.settledPosition();

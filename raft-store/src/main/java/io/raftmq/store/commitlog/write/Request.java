@@ -55,7 +55,7 @@ public abstract class Request {
         }
         RuntimeException why = failure;
         if (why != null) {
-            why.addSuppressed(new IllegalStateException("asked for here"));
+            why.addSuppressed(new IllegalStateException("requested here"));
             throw why;
         }
     }

@@ -95,12 +95,12 @@ public final class VoteFile implements AutoCloseable {
         VoteHeader header = VoteHeader.decode(all);
         if (header == null) {
             anyoneDamaged = true;
-            LOG.error("log: the vote journal's header is damaged; no replica of this directory may vote");
+            LOG.error("log: the vote journal's header is corrupt; no replica of this directory may vote");
             return;
         }
         if (cutOff(all)) {
             anyoneDamaged = true;
-            LOG.error("log: the vote journal is cut off; no replica of this directory may vote");
+            LOG.error("log: the vote journal is truncated; no replica of this directory may vote");
             return;
         }
         VoteScan scan = new VoteScan(all, VoteHeader.BYTES, header.salt());
@@ -108,7 +108,7 @@ public final class VoteFile implements AutoCloseable {
         anyoneDamaged = header.anyoneDamaged() || damagedBatch > 0;
         scan.last().forEach((group, record) -> {
             if (record.batch() <= damagedBatch) {
-                LOG.error("log: {}: its last vote may be lost to damage", group);
+                LOG.error("log: {}: its last vote may have been lost to corruption", group);
                 last.put(group, new VoteRecord(group, 0, 0, 0, VoteRecord.DAMAGED, Vote.NONE));
             } else {
                 last.put(group, record);
@@ -127,7 +127,7 @@ public final class VoteFile implements AutoCloseable {
 
     public Vote read(GroupId group) {
         if (damaged(group)) {
-            throw new DamagedEntryException(group + ": its vote is lost to damage of the vote journal");
+            throw new DamagedEntryException(group + ": its vote is lost because the vote journal is corrupt");
         }
         VoteRecord record = last.get(group);
         return record == null ? Vote.NONE : record.vote();
@@ -220,7 +220,7 @@ public final class VoteFile implements AutoCloseable {
     }
 
     private static LogFullException noRoom(IOException cause) {
-        LogFullException full = new LogFullException("no room for votes: " + cause.getMessage());
+        LogFullException full = new LogFullException("no disk space for votes: " + cause.getMessage());
         full.initCause(cause);
         return full;
     }

@@ -100,7 +100,7 @@ public final class FrameAssembler implements AutoCloseable {
     private void deliver(ByteBuf whole, FrameHeader header) {
         if (FrameChecksum.of(whole, whole.readerIndex()) != header.crc()) {
             whole.release();
-            throw new FrameException("a frame's CRC32C does not match: it was damaged on its way");
+            throw new FrameException("a frame's CRC32C does not match: it was corrupted in transit");
         }
         whole.skipBytes(FrameHeader.LENGTH);
         sink.accept(new Frame(header, whole));

@@ -59,7 +59,7 @@ public record FrameHeader(
         }
         byte version = in.readByte();
         if (version != VERSION) {
-            throw new FrameException("frame format " + version + ", this node speaks " + VERSION);
+            throw new FrameException("frame format " + version + "; this node supports " + VERSION);
         }
         FrameKind kind = FrameKind.of(in.readByte());
         int bodyLength = in.readInt();

@@ -58,7 +58,7 @@ public record Hello(String cluster, String from, String to) {
         try {
             return readText(in);
         } catch (IndexOutOfBoundsException e) {
-            throw new FrameException("not a valid text", e);
+            throw new FrameException("not a valid string", e);
         }
     }
 
@@ -72,7 +72,7 @@ public record Hello(String cluster, String from, String to) {
     private static String readText(ByteBuf in) {
         int length = in.readUnsignedShort();
         if (length > MAX_FIELD) {
-            throw new FrameException("a text of " + length + " bytes; at most " + MAX_FIELD);
+            throw new FrameException("a string of " + length + " bytes; at most " + MAX_FIELD);
         }
         return in.readCharSequence(length, StandardCharsets.UTF_8).toString();
     }

@@ -146,7 +146,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /** This process was paused: others may have been elected meanwhile. */
     @Override
     public void onBlackout(long millis) {
-        log.warn("[{}] this process was paused for {} ms: its leaders step down", self, millis);
+        log.warn("[{}] this process was paused for {} ms: stepping down as leader of its groups", self, millis);
         replicas.values().forEach(replica -> onWorker(replica::stepDown));
     }
 
@@ -185,7 +185,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
     private void stepDownWithoutMajority(ReplicaElections replica) {
         if (replica.isLeader() && !replica.hasMajority()) {
-            log.debug("[{}] {} lost its majority: its leader steps down", self, replica.group);
+            log.debug("[{}] {} lost its quorum: its leader steps down", self, replica.group);
             replica.stepDown();
         }
     }

@@ -146,7 +146,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private void tell(List<FailureDetector.Change> changes) {
         for (FailureDetector.Change change : changes) {
-            log.info("[{}] {} {}", self, change.peer(), change.suspect() ? "is suspect" : "is well");
+            log.info("[{}] {} {}", self, change.peer(), change.suspect() ? "is suspect" : "is healthy");
             for (Listener listener : listeners) {
                 try {
                     listener.onChange(change.peer(), change.suspect());

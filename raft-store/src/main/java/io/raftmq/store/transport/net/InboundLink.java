@@ -80,7 +80,7 @@ public final class InboundLink implements FrameHandler.Owner {
                 }
                 default ->
                     throw new FrameException(
-                            "a dialling node does not send " + frame.header().kind());
+                            "a connecting node must not send " + frame.header().kind());
             }
         } finally {
             if (!passedOn) {
@@ -158,7 +158,7 @@ public final class InboundLink implements FrameHandler.Owner {
         ByteBuf frame = FrameCodec.encode(
                 Sockets.ALLOCATOR, FrameKind.RESPONSE, request.correlation(), response, settings.maxBody());
         if (!outbox.offer(frame, null, MessageType.of(response).urgencyOf(response))) {
-            log.warn("[{}] {} does not read its answers: closing the connection", settings.self(), this);
+            log.warn("[{}] {} is not reading its responses: closing the connection", settings.self(), this);
             Sockets.close(channel);
         } else if (closed) {
             channel.eventLoop().execute(outbox::detachAndClear);
@@ -194,7 +194,7 @@ public final class InboundLink implements FrameHandler.Owner {
         boolean greetedInTime = peer != null
                 || System.nanoTime() - openedNanos < settings.connectTimeout().toNanos();
         if (!greetedInTime || silence > settings.deadAfter().toNanos()) {
-            log.info("[{}] closing a silent connection from {}", settings.self(), this);
+            log.info("[{}] closing an idle connection from {}", settings.self(), this);
             Sockets.close(channel);
         }
         if (peer != null) {

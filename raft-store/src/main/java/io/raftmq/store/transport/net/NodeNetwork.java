@@ -87,7 +87,7 @@ public final class NodeNetwork implements AutoCloseable {
             failure.initCause(e);
             throw failure;
         }
-        log.info("[{}] listens for Raft on {}", settings.self(), bindTo);
+        log.info("[{}] listening for Raft on {}", settings.self(), bindTo);
     }
 
     /** As {@link PeerLink#call}. */
@@ -138,7 +138,7 @@ public final class NodeNetwork implements AutoCloseable {
         List<NodeAddress> closedPeers = new ArrayList<>();
         outbound.forEach((peer, link) -> {
             if (now - link.lastUsedNanos() > idleNanos && outbound.remove(peer, link)) {
-                log.info("[{}] closes its idle link to {}", settings.self(), peer);
+                log.info("[{}] closing the idle link to {}", settings.self(), peer);
                 link.close();
                 closedPeers.add(peer);
             }

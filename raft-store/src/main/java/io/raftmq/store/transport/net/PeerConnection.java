@@ -81,7 +81,7 @@ final class PeerConnection implements FrameHandler.Owner {
                 }
                 default ->
                     throw new FrameException(
-                            "a listening node does not send " + frame.header().kind());
+                            "a listening node must not send " + frame.header().kind());
             }
         } catch (IndexOutOfBoundsException e) {
             throw new FrameException("a truncated pong", e);
@@ -113,7 +113,7 @@ final class PeerConnection implements FrameHandler.Owner {
 
     private void requireAgreed() {
         if (!agreed) {
-            throw new FrameException("an answer before the welcome");
+            throw new FrameException("a response before the welcome");
         }
     }
 
@@ -140,10 +140,10 @@ final class PeerConnection implements FrameHandler.Owner {
         }
         if (!agreed) {
             if (nowNanos - startedNanos > settings.connectTimeout().toNanos()) {
-                close("the peer does not answer the hello");
+                close("the peer did not respond to the hello");
             }
         } else if (nowNanos - lastHeardNanos > settings.deadAfter().toNanos()) {
-            close("nothing heard for " + settings.deadAfter().toMillis() + " ms");
+            close("nothing received for " + settings.deadAfter().toMillis() + " ms");
         } else {
             ping(to, nowNanos);
         }

@@ -103,12 +103,11 @@ final class PeerLink implements PeerConnection.Owner {
                 correlation, ConnectionSettings.costOf(frame.readableBytes()), deadline, executor, fallback, reply);
         if (!pending.register(call)) {
             frame.release();
-            throw new RemotingException("more than " + settings.maxUnansweredBytes() + " bytes to " + peer
-                    + " are unanswered; try again later");
+            throw new RemotingException("more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
         }
         try {
             if (!outbox.offer(frame, call, type.urgencyOf(request)) && pending.withdraw(call)) {
-                throw new RemotingException("the outbox to " + peer + " is full; try again later");
+                throw new RemotingException("the send queue to " + peer + " is full; retry later");
             }
             connectInBackground();
         } catch (RejectedExecutionException closing) {
@@ -180,7 +179,7 @@ final class PeerLink implements PeerConnection.Owner {
         try {
             connector.dial(new FrameHandler(logPrefix, fresh), fresh::onDialFailed);
         } catch (RejectedExecutionException closing) {
-            log.debug("{} is not dialled: this node's transport is closing", logPrefix);
+            log.debug("{} not connecting: this node's transport is closing", logPrefix);
         }
     }
 
@@ -194,7 +193,7 @@ final class PeerLink implements PeerConnection.Owner {
             observer.onTurn(peer);
         } catch (RuntimeException | Error e) {
             // It would end the clock, and with it pings and timeouts, for good.
-            log.error("{} one turn failed", logPrefix, e);
+            log.error("{} an event loop task failed", logPrefix, e);
         }
     }
 

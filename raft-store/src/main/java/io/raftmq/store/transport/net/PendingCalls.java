@@ -43,7 +43,7 @@ final class PendingCalls {
     void expire(long nowNanos) {
         for (Call call : calls.values()) {
             if (nowNanos - call.deadlineNanos >= 0 && forget(call)) {
-                call.complete(null, new InvokeTimeoutException("no answer in time"));
+                call.complete(null, new InvokeTimeoutException("the request timed out"));
             }
         }
     }

@@ -128,7 +128,7 @@ class NodeNetworkTest {
                 refusal = e;
             }
         }
-        assertThat(refusal).hasMessageContaining("unanswered");
+        assertThat(refusal).hasMessageContaining("in flight");
         assertThat(sent).isBetween(50, 64);
         assertThat(completed).hasValue(0);
     }
