@@ -1,6 +1,6 @@
 # A RaftMQ node in a container. Build from the repository's root, after `mvn -B -DskipTests clean package`:
 #   docker build -f deploy/container/Dockerfile -t raftmq .
-#   docker run -p 9711:9711 -v raftmq:/var/lib/raftmq raftmq     one node alone; compose.yaml has three
+#   docker run -p 9711:9711 -v raftmq:/var/lib/raftmq raftmq     a single node; compose.yaml has three
 # Nothing is compiled here, so that the image holds exactly the jars that were tested.
 FROM eclipse-temurin:17-jre
 

@@ -16,7 +16,7 @@ x-node: &node
     RAFTMQ_BOOTSTRAP: raftmq-1:9711,raftmq-2:9711,raftmq-3:9711
     RAFTMQ_JVM_OPTS: -Xmx1g
   healthcheck:
-    # The image has no curl; the shell that runs the node has sockets.
+    # The image has no curl; bash opens the socket itself.
     test: ["CMD", "bash", "-c", "exec 9<>/dev/tcp/127.0.0.1/9713 && printf 'GET /health/ready HTTP/1.0\\r\\n\\r\\n' >&9 && read -r _ code _ <&9 && [ \"$$code\" = 200 ]"]
     interval: 5s
     timeout: 3s

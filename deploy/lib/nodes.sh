@@ -24,7 +24,7 @@ bootstrap() {
 node_config() {
   local initial= n
   for ((n = 1; n <= NODES; n++)); do initial+=${initial:+,}$n@$HOST:$(raft_port "$n"):$(client_port "$n"); done
-  echo "# Written by deploy/cluster at each start; further keys: deploy/cluster start --set key=value"
+  echo "# Written by deploy/cluster at each start; to add settings: deploy/cluster start --set key=value"
   echo "node.id=$1"
   echo "data.dir=$DIR/n$1/data"
   echo "client.port=$(client_port "$1")"
@@ -138,19 +138,19 @@ await_ready() {
     if ! kill -0 "$pid" 2>/dev/null; then
       rm -f "$DIR/n$1.pid"
       show_log "$1"
-      fail "node $1 ended while starting; the end of its log is above, all of it in $DIR/n$1.log"
+      fail "node $1 exited during startup; the end of its log is above, the full log is in $DIR/n$1.log"
     fi
     if [ $SECONDS -ge $deadline ]; then
       why=$(not_ready_because "$1")
       # A leader that changes at the moment is a reason too, and none for long.
       if [[ $why == *"still catching up"* || $why == ready* ]]; then
         catching_up=$SECONDS
-        [ -n "$told" ] || echo "node $1 runs; this may take some minutes: $why" >&2
+        [ -n "$told" ] || echo "node $1 is running and catching up; this may take a few minutes: $why" >&2
         told=yes
       elif [ $SECONDS -ge $((catching_up + 10)) ]; then
         show_log "$1"
-        fail "node $1 is not ready after ${RAFTMQ_START_SECONDS:-60} s: ${why:-it does not answer}; the end of its log is above, \
-all of it in $DIR/n$1.log"
+        fail "node $1 is not ready after ${RAFTMQ_START_SECONDS:-60} s: ${why:-it does not respond}; the end of its log is above, \
+the full log is in $DIR/n$1.log"
       fi
       deadline=$((SECONDS + 1))
     fi

@@ -1,6 +1,6 @@
 # Alerts for Prometheus; "Alerts and a dashboard" in docs/OPERATIONS.md says how to load them. The headings named below are
-# there, too. critical is to wake somebody, warning to write to somebody. Each waits long enough for an election (a second) and
-# the restart of a node (ten) to pass unnoticed.
+# also there. Severity critical should page; warning should open a ticket. The delays are long enough that an election (one
+# second) or a node restart (ten seconds) does not fire an alert.
 groups:
   - name: raftmq
     rules:
@@ -9,10 +9,10 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Half of the nodes of {{ $labels.job }} or more are down
+          summary: At least half of the nodes of {{ $labels.job }} are down
           description: >-
-            Partitions that lack a majority of their replicas serve nobody. Start the nodes again with their data directories;
-            if one ends again, its log says why. See "A node that is down".
+            Partitions without a quorum are unavailable. Restart the nodes with their data directories;
+            if one exits again, check its log. See "A node that is down".
 
       - alert: RaftmqNodeDown
         expr: up{job=~"raftmq.*"} == 0
@@ -21,8 +21,8 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} is down
           description: >-
-            The others serve its partitions, but may not be able to miss another node. Start it again with its data directory. If
-            it runs, it has not entered the cluster yet, and its /health/ready says what it waits for. See "A node that is down".
+            Other nodes serve its partitions, but may not tolerate another failure. Restart it with its data directory. If
+            it is running, it has not joined the cluster yet; its /health/ready gives the reason. See "A node that is down".
 
       - alert: RaftmqPartitionsWithoutLeader
         expr: max by (job) (raftmq_partitions_leaderless) > 0
@@ -31,8 +31,8 @@ groups:
         annotations:
           summary: '{{ $value }} partitions of {{ $labels.job }} have no leader'
           description: >-
-            Nobody can send to them or receive from them. "raftmq cluster describe" shows which nodes are down: start them. If
-            none is, one is cut off from the others on the Raft port; the metric raftmq_partitions_leaderless says which. See
+            They are unavailable for sends and receives. "raftmq cluster describe" shows which nodes are down: start them. If
+            all are up, one is unreachable on the Raft port; the metric raftmq_partitions_leaderless shows which. See
             "A node that is down".
 
       - alert: RaftmqPartitionsLackReplica
@@ -40,10 +40,10 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} partitions of {{ $labels.job }} lack a replica'
+          summary: '{{ $value }} partitions of {{ $labels.job }} are under-replicated'
           description: >-
-            Stop no other node now: these partitions may not work without it. A replica is missing, down or far behind. If all nodes
-            are up, one cannot keep pace, or partitions are being moved. See "Restarting nodes one by one".
+            Do not stop another node: these partitions could lose their quorum. A replica is missing, down or lagging. If all nodes
+            are up, one cannot keep up, or partitions are being moved. See "Restarting nodes one by one".
 
       - alert: RaftmqOverReplicaLimit
         expr: raftmq_partitions_over_limit > 0
@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: '{{ $value }} replicas on {{ $labels.instance }} are not started because of its replica limit'
           description: >-
-            Their partitions lack a replica, or are down. Do not stop another node. Delete a topic, move partitions away, or
+            Their partitions are under-replicated or unavailable. Do not stop another node. Delete a topic, move partitions away, or
             restart the node with a larger heap. See docs/operations/sizing.md.
 
       - alert: RaftmqReplicaQuarantined
@@ -60,10 +60,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} replicas on {{ $labels.instance }} are out of action'
+          summary: '{{ $value }} replicas on {{ $labels.instance }} are offline'
           description: >-
-            /health/ready of the node names them and says why. A corrupt one is rebuilt once all other replicas of its partition
-            are alive and a majority; look at the disk, too. For one that failed, the node's log has the cause. See "A replica in quarantine".
+            The node's /health/ready lists them with the reason. A corrupt replica is rebuilt once all other replicas of its partition
+            are alive and form a quorum; also check the disk. For a failed replica, the node's log has the cause. See "A replica in quarantine".
 
       - alert: RaftmqStateMismatch
         expr: increase(raftmq_state_mismatches_total[1h]) > 0
@@ -81,16 +81,16 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has corrupt data that it cannot repair
           description: >-
-            /health/ready of the node names it and says why. Bring back any node that is down, and replace no disk
-            meanwhile. See docs/operations/scrub.md.
+            The node's /health/ready lists it with the reason. Restart any node that is down, and do not replace a disk
+            until it is repaired. See docs/operations/scrub.md.
 
       - alert: RaftmqDamagedReads
         expr: increase(raftmq_damaged_reads_total[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: Consumers were refused corrupt messages by {{ $labels.instance }}
+          summary: Reads on {{ $labels.instance }} failed because of corrupt messages
           description: >-
-            No other replica supplied a good copy in time. /health/ready of the node names the entries that are still corrupt.
+            No other replica supplied an intact copy in time. The node's /health/ready lists the entries that are still corrupt.
             See docs/operations/scrub.md.
 
       - alert: RaftmqEntriesRepaired
@@ -108,10 +108,10 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has not finished a scrub pass for a week
           description: >-
-            Corruption may be going unseen. Raise scrub.rate if the node holds more than it reads in that time, and look for
+            Corruption may go undetected. Raise scrub.rate if the node holds more than it reads in that time, and look for
             "scrub" in its log. See docs/operations/scrub.md.
 
-      # Between disk.trim.percent (85) and disk.refuse.percent (92): who changes those changes this.
+      # Between disk.trim.percent (85) and disk.refuse.percent (92): adjust it if you change those.
       - alert: RaftmqDiskNearlyFull
         expr: raftmq_disk_used_percent > 88
         for: 2m
@@ -119,8 +119,8 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has used {{ $value }} % of its disk, or of log.max.bytes
           description: >-
-            From 92 % on sends are refused. Old messages are being deleted before their time already, and that is not enough.
-            Delete what else lies on the disk, or make room. Do not restart the node meanwhile. See "A full disk".
+            Sends are refused at 92 %. Old messages are already being deleted before their retention ends, and that is not enough.
+            Delete other files from the disk, or add space. Do not restart the node until then. See "A full disk".
 
       - alert: RaftmqDiskHangs
         expr: raftmq_disk_stalled_seconds > 10
@@ -129,8 +129,8 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} has not completed a write for {{ $value | humanizeDuration }}
           description: >-
-            Its replicas store nothing, and other nodes lead its partitions where they are a majority. Stop no other node. Look
-            at the kernel's log and at the volume. See "A hung disk" in docs/operations/disk-and-clock.md.
+            Its replicas cannot write; other nodes lead its partitions where they form a quorum. Do not stop another node. Check
+            the kernel log and the volume. See "A hung disk" in docs/operations/disk-and-clock.md.
 
       - alert: RaftmqClockOffset
         expr: abs(raftmq_clock_offset_seconds) > 2
@@ -147,9 +147,9 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: One in a hundred log writes on {{ $labels.instance }} takes {{ $value | humanizeDuration }} or longer
+          summary: The p99 latency of log writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           description: >-
-            Every send waits for such writes. Look for what else uses the disk, and whether it is failing. See
+            Every send waits for these writes. Check for other I/O on the disk, and for disk errors. See
             "How long sends take".
 
       - alert: RaftmqGroupFallsBehind
@@ -159,30 +159,30 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} is {{ $value | humanize }} messages behind, and falls further behind
+          summary: Group {{ $labels.group }} has a growing lag of {{ $value | humanize }} messages
           description: >-
-            Its consumers are gone, fail, or are too slow: "raftmq group describe {{ $labels.group }}" shows members and progress.
-            Start more of them; for those that read by offset see "Readers that catch up". Delete a group that nobody uses.
+            Its consumers are down, failing or too slow: "raftmq group describe {{ $labels.group }}" shows members and progress.
+            Add consumers; for those that read by offset see "Readers that catch up". Delete the group if it is unused.
 
       - alert: RaftmqGroupLosesMessages
         expr: sum by (job, group) (increase(raftmq_group_skipped_messages_total[10m])) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Messages are deleted that group {{ $labels.group }} has not consumed
+          summary: Messages are being deleted before group {{ $labels.group }} consumes them
           description: >-
-            It is further behind than the topic's retention, or the disk, allows. Keep messages for longer ("raftmq topic alter"),
-            or have it consume faster. Delete a group that nobody uses. See "A full disk".
+            Its lag exceeds the topic's retention or the disk's capacity. Increase retention ("raftmq topic alter"),
+            or consume faster. Delete the group if it is unused. See "A full disk".
 
       - alert: RaftmqDeadLetters
         expr: sum by (job) (increase(raftmq_dead_letters_buried_total[10m])) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Consumers of {{ $labels.job }} have given up messages
+          summary: Messages of {{ $labels.job }} were dead-lettered
           description: >-
-            They failed at every attempt, or were rejected, and are kept for three days. "raftmq dlq list GROUP" shows them with
-            their reasons, and "raftmq dlq resend GROUP --all" sends them again once the consumer is mended. See
+            They exhausted their retries or were rejected, and are kept for three days by default. "raftmq dlq list GROUP" shows them with
+            their reasons, and "raftmq dlq resend GROUP --all" resends them once the consumer is fixed. See
             docs/semantics/retry.md.
 
       - alert: RaftmqRequestsRefused
@@ -190,10 +190,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Node {{ $labels.instance }} has no room for all requests or connections
+          summary: Node {{ $labels.instance }} is refusing requests or connections (backpressure)
           description: >-
-            Clients try again, and are slow. If raftmq_net_request_bytes is near net.max-request-memory (an eighth of the heap),
-            give the node a larger heap: see "Flags of the JVM". Else look at raftmq_net_connections and who opens so many.
+            Clients retry, which slows them down. If raftmq_net_request_bytes is near net.max-request-memory (an eighth of the heap),
+            give the node a larger heap: see "Flags of the JVM". Otherwise check raftmq_net_connections for a client that opens too many.
 
       - alert: RaftmqTimersLate
         expr: >-
@@ -202,7 +202,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Timed messages of {{ $labels.job }} are late by {{ $value | humanizeDuration }} on average
+          summary: Delayed messages of {{ $labels.job }} are late by {{ $value | humanizeDuration }} on average
           description: >-
-            The nodes cannot keep pace with what is due. If sends are slow as well, see "How long sends take". Else too many
-            are due at once in too few partitions: spread their times, or give the topic more partitions.
+            The nodes cannot keep up with due messages. If sends are also slow, see "How long sends take". Otherwise too many
+            are due at once in too few partitions: spread their delivery times, or give the topic more partitions.

@@ -13,7 +13,8 @@ public record GroupId(long topicUid, int partition) implements Comparable<GroupI
 
     public GroupId {
         if (topicUid < 0 || partition < 0) {
-            throw new IllegalArgumentException("a group id must not have a negative part: " + topicUid + "-" + partition);
+            throw new IllegalArgumentException(
+                    "a group id must not have a negative part: " + topicUid + "-" + partition);
         }
     }
 

@@ -72,7 +72,7 @@ class ClusterScriptTest {
             Files.writeString(directory.resolve("n1.pid"), stranger.pid() + "\n");
             Script run = cluster(verb, "1");
             assertThat(run.exitCode()).isEqualTo(1);
-            assertThat(run.output()).contains("node 1 does not run");
+            assertThat(run.output()).contains("node 1 is not running");
             assertThat(cluster("stop").exitCode()).isZero();
             assertThat(stranger.isAlive()).isTrue();
         } finally {
@@ -129,7 +129,7 @@ class ClusterScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2 replicas are still catching up with their leaders, 0, node 1 runs; this may take some minutes: 2 replicas",
+        "2 replicas are still catching up with their leaders, 0, node 1 is running and catching up; this may take a few minutes: 2 replicas",
         "1 replicas have no known leader,                    1, node 1 is not ready after 0 s: 1 replicas have no known leader"
     })
     void waitsForANodeAsLongAsItCatchesUp(String reason, int exitCode, String told) throws Exception {

@@ -130,7 +130,8 @@ public final class Repair {
                         image.topic(partition.id().topicUid()).orElseThrow().name();
                 throw placer.capacity()
                         .refusal(
-                                "node " + node + " cannot be drained because no other node has capacity for partition " + partition.id().partition() + " of topic " + topic,
+                                "node " + node + " cannot be drained because no other node has capacity for partition "
+                                        + partition.id().partition() + " of topic " + topic,
                                 full.get(),
                                 "add a node");
             }

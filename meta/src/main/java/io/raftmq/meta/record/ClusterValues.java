@@ -55,7 +55,10 @@ public final class ClusterValues {
     /** Reads the value, refusing a layout or a feature level that this binary does not know. */
     public static Cluster from(ClusterValue value, int supportedLevel) {
         if (value.getFormat() != STATE_FORMAT || value.getFeatureLevel() > supportedLevel) {
-            throw new UnreadableRecordException("the metadata state has format " + value.getFormat() + " and feature level " + value.getFeatureLevel() + "; this build supports format " + STATE_FORMAT + " and levels up to " + supportedLevel + ". A newer version wrote it: run that version on this node");
+            throw new UnreadableRecordException("the metadata state has format " + value.getFormat()
+                    + " and feature level " + value.getFeatureLevel() + "; this build supports format " + STATE_FORMAT
+                    + " and levels up to " + supportedLevel
+                    + ". A newer version wrote it: run that version on this node");
         }
         return new Cluster(
                 value.getIndex(),

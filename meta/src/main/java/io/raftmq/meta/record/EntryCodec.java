@@ -43,6 +43,8 @@ public final class EntryCodec {
     }
 
     private static UnreadableRecordException tooNew(long index, String what, int supported) {
-        return new UnreadableRecordException("metadata entry " + index + " " + what + "; this build supports levels up to " + supported + ". A newer version wrote it: run that version on this node");
+        return new UnreadableRecordException(
+                "metadata entry " + index + " " + what + "; this build supports levels up to " + supported
+                        + ". A newer version wrote it: run that version on this node");
     }
 }

@@ -185,7 +185,8 @@ final class MetadataLeader {
                     ErrorCode.INTERNAL, "the request could not be decided; the metadata leader's log says why");
         }
         if (Batch.sizeOf(decision.records()) > EntryCodec.MAX_BYTES - BATCH_BYTES) {
-            throw new MetaException(ErrorCode.INVALID_ARGUMENT, "the request is too large: split it into smaller requests");
+            throw new MetaException(
+                    ErrorCode.INVALID_ARGUMENT, "the request is too large: split it into smaller requests");
         }
         return decision;
     }
@@ -236,7 +237,6 @@ final class MetadataLeader {
     }
 
     private MetaException notLeader(boolean outcomeUnknown) {
-        return MetaException.notLeader(
-                "this node no longer leads the metadata group", outcomeUnknown, group.leader());
+        return MetaException.notLeader("this node no longer leads the metadata group", outcomeUnknown, group.leader());
     }
 }

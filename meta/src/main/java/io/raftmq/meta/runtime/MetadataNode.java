@@ -183,7 +183,8 @@ final class MetadataNode implements MetadataService {
         if (finished.applied()) {
             finished.batch().answer(finished.image());
         } else {
-            finished.batch().fail(MetaException.notLeader("another request was committed first", false, group.leader()));
+            finished.batch()
+                    .fail(MetaException.notLeader("another request was committed first", false, group.leader()));
         }
         MetadataLeader leading = leader;
         if (leading != null) {

@@ -44,7 +44,8 @@ final class Bounds {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    what + " name " + quoted(name) + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . % -, and neither \".\" nor \"..\"");
+                    what + " name " + quoted(name)
+                            + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . % -, and neither \".\" nor \"..\"");
         }
         return name;
     }
@@ -68,7 +69,9 @@ final class Bounds {
     }
 
     static String rack(String rack) {
-        check(RACK.matcher(rack).matches(), "rack " + quoted(rack) + " is not valid: use at most 64 characters from a-z A-Z 0-9 _ . -");
+        check(
+                RACK.matcher(rack).matches(),
+                "rack " + quoted(rack) + " is not valid: use at most 64 characters from a-z A-Z 0-9 _ . -");
         return rack;
     }
 

@@ -61,7 +61,8 @@ final class ClusterRules {
         if (level < image.featureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "the feature level is " + image.featureLevel() + " and cannot be lowered (requested: " + level + ")");
+                    "the feature level is " + image.featureLevel() + " and cannot be lowered (requested: " + level
+                            + ")");
         }
         Node lowest = image.nodes().values().stream()
                 .min(Comparator.comparingInt(Node::maxFeatureLevel))
@@ -69,12 +70,14 @@ final class ClusterRules {
         if (level > lowest.maxFeatureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "node " + lowest.id() + " supports feature levels only up to " + lowest.maxFeatureLevel() + " (requested: " + level + "): upgrade it first");
+                    "node " + lowest.id() + " supports feature levels only up to " + lowest.maxFeatureLevel()
+                            + " (requested: " + level + "): upgrade it first");
         }
         if (level > supported) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "the metadata leader supports feature levels only up to " + supported + " (requested: " + level + "): upgrade it first");
+                    "the metadata leader supports feature levels only up to " + supported + " (requested: " + level
+                            + "): upgrade it first");
         }
         return MetaRecord.newBuilder()
                 .setFeatureLevelRaised(FeatureLevelRaised.newBuilder().setLevel(level))

@@ -101,7 +101,10 @@ final class GroupRules {
                 .sum();
         Bounds.check(
                 others + chars <= Bounds.MAX_SUBSCRIPTION_CHARS,
-                "the subscriptions of group " + group.name() + " are too large: " + chars + " characters, and other large groups already use " + others + " of " + Bounds.MAX_SUBSCRIPTION_CHARS + ": subscribe to fewer topics, use shorter filters, or delete unused groups");
+                "the subscriptions of group " + group.name() + " are too large: " + chars
+                        + " characters, and other large groups already use " + others + " of "
+                        + Bounds.MAX_SUBSCRIPTION_CHARS
+                        + ": subscribe to fewer topics, use shorter filters, or delete unused groups");
     }
 
     private static TopicSeen seen(MetadataImage image, String topic) {
@@ -120,12 +123,16 @@ final class GroupRules {
         if (known.mode() != request.getMode()) {
             throw new MetaException(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + known.name() + " has mode " + known.mode() + ", not " + request.getMode() + ": use another group, or delete it first");
+                    "group " + known.name() + " has mode " + known.mode() + ", not " + request.getMode()
+                            + ": use another group, or delete it first");
         }
         if (request.getRevision() < known.revision()) {
             throw new MetaException(
                     ErrorCode.STALE_SUBSCRIPTION,
-                    "member " + request.getMember() + " subscribes to " + shown(wanted) + " with revision " + request.getRevision() + ", but revision " + known.revision() + " of group " + known.name() + " replaced that with " + shown(known.subscriptions()) + ": finish the messages already received, and restart with the new revision");
+                    "member " + request.getMember() + " subscribes to " + shown(wanted) + " with revision "
+                            + request.getRevision() + ", but revision " + known.revision() + " of group " + known.name()
+                            + " replaced that with " + shown(known.subscriptions())
+                            + ": finish the messages already received, and restart with the new revision");
         }
         boolean newer = request.getRevision() > known.revision();
         if (known.subscriptions().equals(wanted) && !newer) {
@@ -240,7 +247,10 @@ final class GroupRules {
             String more = others.size() == 1 ? "" : " (and " + (others.size() - 1) + " more)";
             throw new MetaException(
                     ErrorCode.SUBSCRIPTION_CONFLICT,
-                    "in group " + known.name() + " member " + others.first() + more + " subscribes to " + shown(known.subscriptions()) + " (version " + known.version() + ", revision " + known.revision() + "), but member " + member + " requests " + shown(wanted) + ": use the same subscriptions in all members, or give the new subscriptions a higher revision");
+                    "in group " + known.name() + " member " + others.first() + more + " subscribes to "
+                            + shown(known.subscriptions()) + " (version " + known.version() + ", revision "
+                            + known.revision() + "), but member " + member + " requests " + shown(wanted)
+                            + ": use the same subscriptions in all members, or give the new subscriptions a higher revision");
         }
         checkSure(known, memory, now);
     }
@@ -251,7 +261,8 @@ final class GroupRules {
         if (unsure > 0) {
             throw MetaException.later(
                     ErrorCode.BUSY,
-                    "the metadata leader is new and does not know yet whether group " + group.name() + " has live members; retry in " + unsure + " ms",
+                    "the metadata leader is new and does not know yet whether group " + group.name()
+                            + " has live members; retry in " + unsure + " ms",
                     Math.min(unsure, LONGEST_WAIT_MS));
         }
     }

@@ -128,7 +128,9 @@ final class NodeRules {
         if (bound > 0) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    bound + " partitions of node " + id + " cannot be moved because every other live node that is not draining already has a replica:" + " start another node first");
+                    bound + " partitions of node " + id
+                            + " cannot be moved because every other live node that is not draining already has a replica:"
+                            + " start another node first");
         }
     }
 
@@ -157,7 +159,8 @@ final class NodeRules {
         if (node.epoch() != epoch) {
             throw new MetaException(
                     ErrorCode.FENCED,
-                    "node " + id + " has registered again (current epoch " + node.epoch() + ", request epoch " + epoch + ")");
+                    "node " + id + " has registered again (current epoch " + node.epoch() + ", request epoch " + epoch
+                            + ")");
         }
         return node;
     }

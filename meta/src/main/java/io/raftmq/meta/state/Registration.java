@@ -56,7 +56,9 @@ final class Registration {
         Optional<Directory> remembered = known.flatMap(node -> node.directory(id));
         Directory current = remembered.orElseGet(() -> new Directory(id, nextPeer(raft, image)));
         if (!current.peer().host().equals(raft.host()) || current.peer().port() != raft.port()) {
-            throw Bounds.invalid("this data directory is registered with Raft address " + current.peer().host() + ":" + current.peer().port() + ", not " + raft + ": restore advertised.host and raft.port");
+            throw Bounds.invalid("this data directory is registered with Raft address "
+                    + current.peer().host() + ":" + current.peer().port() + ", not " + raft
+                    + ": restore advertised.host and raft.port");
         }
         directories.remove(current);
         directories.add(current);
@@ -74,7 +76,10 @@ final class Registration {
         if (another && liveness.fresh(node.id(), now)) {
             throw MetaException.later(
                     ErrorCode.NODE_ID_IN_USE,
-                    "node id " + node.id() + " is in use: a process with another data directory just sent a heartbeat from " + node.client() + ". Give this node a unique id; if that process was stopped, retry after it is declared dead",
+                    "node id " + node.id()
+                            + " is in use: a process with another data directory just sent a heartbeat from "
+                            + node.client()
+                            + ". Give this node a unique id; if that process was stopped, retry after it is declared dead",
                     Math.max(1, liveness.freshForMs(node.id(), now)));
         }
     }
@@ -83,7 +88,8 @@ final class Registration {
         if (info.getMaxFeatureLevel() < image.featureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "the cluster is at feature level " + image.featureLevel() + "; node " + info.getId() + " supports levels only up to " + info.getMaxFeatureLevel() + ": run a newer version");
+                    "the cluster is at feature level " + image.featureLevel() + "; node " + info.getId()
+                            + " supports levels only up to " + info.getMaxFeatureLevel() + ": run a newer version");
         }
     }
 

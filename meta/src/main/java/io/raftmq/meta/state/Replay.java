@@ -151,7 +151,8 @@ final class Replay {
 
     private void raise(int level) {
         if (level > supported) {
-            throw new UnreadableRecordException("the cluster's feature level was raised to " + level + "; this build supports levels up to " + supported + ". Run the newer version on this node");
+            throw new UnreadableRecordException("the cluster's feature level was raised to " + level
+                    + "; this build supports levels up to " + supported + ". Run the newer version on this node");
         }
         draft.cluster(cluster -> cluster.withFeatureLevel(level));
     }

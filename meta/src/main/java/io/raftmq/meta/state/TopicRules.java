@@ -40,7 +40,8 @@ final class TopicRules {
         if (name.startsWith(DEAD_LETTERS)) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    "topic name " + name + ": names that begin with " + DEAD_LETTERS + " are reserved for dead letter queues");
+                    "topic name " + name + ": names that begin with " + DEAD_LETTERS
+                            + " are reserved for dead letter queues");
         }
         ByteString creation = request.getCreation();
         Bounds.check(creation.isEmpty() || creation.size() == CREATION_BYTES, "creation must have 0 or 16 bytes");
@@ -110,7 +111,8 @@ final class TopicRules {
     private static MetaRecord grow(Topic topic, int wanted, MetadataImage image, NodeReports reports) {
         Bounds.check(
                 wanted > topic.partitions(),
-                "topic " + topic.name() + " has " + topic.partitions() + " partitions; the number can only be increased (requested: " + wanted + ")");
+                "topic " + topic.name() + " has " + topic.partitions()
+                        + " partitions; the number can only be increased (requested: " + wanted + ")");
         int more = wanted - topic.partitions();
         checkPartitions(wanted, more, image);
         Placer placer = new Placer(image, reports);
@@ -155,7 +157,8 @@ final class TopicRules {
         if (asked > placer.alive()) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    asked + " replicas were requested, but only " + placer.alive() + " nodes are alive and not draining: request fewer, or start more nodes");
+                    asked + " replicas were requested, but only " + placer.alive()
+                            + " nodes are alive and not draining: request fewer, or start more nodes");
         }
         return asked;
     }
@@ -170,7 +173,8 @@ final class TopicRules {
                 ErrorCode.NOT_READY,
                 awaited.isEmpty()
                         ? "no registered node can take replicas: start one"
-                        : "nodes " + awaited + " of the cluster have never registered: start them, or request fewer replicas",
+                        : "nodes " + awaited
+                                + " of the cluster have never registered: start them, or request fewer replicas",
                 RETRY_MS);
     }
 

@@ -30,7 +30,10 @@ final class UserRules {
         if (image.featureLevel() < FeatureLevel.USERS) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
-                    "users require feature level " + FeatureLevel.USERS + ", and the cluster is at " + image.featureLevel() + ": once every node runs this version, run raftmq cluster alter --feature-level " + FeatureLevel.USERS);
+                    "users require feature level " + FeatureLevel.USERS + ", and the cluster is at "
+                            + image.featureLevel()
+                            + ": once every node runs this version, run raftmq cluster alter --feature-level "
+                            + FeatureLevel.USERS);
         }
         String name = Bounds.user(request.getName());
         User now = image.users().get(name);

@@ -117,7 +117,8 @@ public final class GroupView implements GroupLog {
                         + " cannot follow term " + term);
             }
             if (record.payload().remaining() > maxPayload) {
-                throw new IllegalArgumentException(index.group() + ": entry " + expected + " has " + record.payload().remaining() + " bytes; a segment holds at most " + maxPayload);
+                throw new IllegalArgumentException(index.group() + ": entry " + expected + " has "
+                        + record.payload().remaining() + " bytes; a segment holds at most " + maxPayload);
             }
             expected++;
             term = record.term();

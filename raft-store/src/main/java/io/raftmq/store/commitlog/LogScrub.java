@@ -199,7 +199,8 @@ public final class LogScrub {
         try {
             repair.evacuate(segment);
             pass.found.accept(new ScrubFinding(
-                    name + " has corrupt bytes; all its entries are readable and are being moved to another segment", true));
+                    name + " has corrupt bytes; all its entries are readable and are being moved to another segment",
+                    true));
         } catch (LogFullException full) {
             pass.found.accept(
                     new ScrubFinding(name + " has corrupt bytes and cannot be replaced: " + full.getMessage(), false));

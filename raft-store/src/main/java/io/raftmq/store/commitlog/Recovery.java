@@ -92,7 +92,8 @@ final class Recovery {
             if (neverUsed) {
                 files.disk().delete(name);
             } else {
-                groups.damage("the header of " + name + " is corrupt, and the groups whose entries it holds cannot be determined");
+                groups.damage("the header of " + name
+                        + " is corrupt, and the groups whose entries it holds cannot be determined");
             }
             return null;
         }

@@ -47,7 +47,8 @@ final class JournalVotes implements RaftMetaStorage {
     public synchronized PeerId getVotedFor() {
         PeerId peer = new PeerId();
         if (!vote.votedFor().isEmpty() && !peer.parse(vote.votedFor())) {
-            throw new IllegalStateException(group + ": the journal holds a vote for an invalid peer: " + vote.votedFor());
+            throw new IllegalStateException(
+                    group + ": the journal holds a vote for an invalid peer: " + vote.votedFor());
         }
         return peer;
     }

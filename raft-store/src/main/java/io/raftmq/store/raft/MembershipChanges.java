@@ -61,7 +61,9 @@ final class MembershipChanges {
      * group the change would then never go on. If the node is too busy to take it, other entries do the same.
      */
     void nudge() {
-        Tasks.apply(node, new Task(ByteBuffer.allocate(0), status -> LOG.debug("{}: empty entry proposed: {}", group, status)));
+        Tasks.apply(
+                node,
+                new Task(ByteBuffer.allocate(0), status -> LOG.debug("{}: empty entry proposed: {}", group, status)));
     }
 
     /** A change that reports to a closure. */

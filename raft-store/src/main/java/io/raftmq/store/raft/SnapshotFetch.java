@@ -102,8 +102,8 @@ final class SnapshotFetch extends SnapshotCopier {
             if (mark != null && fetchState()) {
                 StateFile state = StateFile.verified(file, group);
                 if (state.appliedIndex() < mark.getLastIncludedIndex()) {
-                    throw new StateException("the fetched state ends at " + state.appliedIndex() + ", before the snapshot index "
-                            + mark.getLastIncludedIndex());
+                    throw new StateException("the fetched state ends at " + state.appliedIndex()
+                            + ", before the snapshot index " + mark.getLastIncludedIndex());
                 }
                 fetched = new FetchedSnapshot(mark, state, file);
             }

@@ -63,7 +63,8 @@ final class ManifestCheck {
             int length = (block[at + LENGTH_AT] & 0xFF) | (block[at + LENGTH_AT + 1] & 0xFF) << 8;
             int kind = block[at + KIND_AT] & 0xFF;
             if (kind > LAST_KIND) {
-                throw new StateException("the state is corrupt: " + manifest + " has a record of kind " + kind + " at byte " + (start + at) + ". " + Corruption.ADVICE);
+                throw new StateException("the state is corrupt: " + manifest + " has a record of kind " + kind
+                        + " at byte " + (start + at) + ". " + Corruption.ADVICE);
             }
             if (kind == NO_KIND) {
                 return;

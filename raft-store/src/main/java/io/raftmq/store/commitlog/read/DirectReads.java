@@ -93,7 +93,8 @@ final class DirectReads {
     private void failed(Segment segment, IOException why) {
         if (failed.incrementAndGet() == 1) {
             LOG.warn(
-                    "log: a direct read of {} failed; falling back to the page cache. Further failures are only" + " counted: {}",
+                    "log: a direct read of {} failed; falling back to the page cache. Further failures are only"
+                            + " counted: {}",
                     Segment.name(segment.start()),
                     why.toString());
         }

@@ -52,9 +52,7 @@ final class ReadMemory {
             try {
                 memory = system.apply(units * UNIT);
             } catch (OutOfMemoryError refused) {
-                LOG.warn(
-                        "log: direct reads are disabled until the node restarts: {}",
-                        refused.getMessage());
+                LOG.warn("log: direct reads are disabled until the node restarts: {}", refused.getMessage());
                 units = 0;
             }
         }

@@ -268,7 +268,9 @@ public final class SegmentFiles {
         try {
             background.execute(() -> unlink(segment));
         } catch (RejectedExecutionException closed) {
-            LOG.info("log: closed before {} was deleted; it will be deleted at the next start", Segment.name(segment.start()));
+            LOG.info(
+                    "log: closed before {} was deleted; it will be deleted at the next start",
+                    Segment.name(segment.start()));
         }
     }
 
@@ -286,14 +288,19 @@ public final class SegmentFiles {
             }
             give(segment.allocated());
         } catch (IOException e) {
-            LOG.warn("log: {} could not be deleted; it will be deleted at the next start", Segment.name(segment.start()), e);
+            LOG.warn(
+                    "log: {} could not be deleted; it will be deleted at the next start",
+                    Segment.name(segment.start()),
+                    e);
         }
     }
 
     private void take(long size) {
         measureDisk();
         if (size > left()) {
-            throw new LogFullException("the log needs " + size + " more bytes, but only " + left() + " are available (log limit " + options.maxBytes() + ", free on disk " + diskLeft + "): shorten retention, or add space");
+            throw new LogFullException(
+                    "the log needs " + size + " more bytes, but only " + left() + " are available (log limit "
+                            + options.maxBytes() + ", free on disk " + diskLeft + "): shorten retention, or add space");
         }
         while (size > leftBesideSpares() && dropSpare()) {}
         bytes.addAndGet(size);
@@ -309,7 +316,8 @@ public final class SegmentFiles {
 
     private LogFullException noRoom(long size, IOException cause) {
         give(size);
-        LogFullException full = new LogFullException("cannot allocate " + size + " more bytes on the disk: " + cause.getMessage());
+        LogFullException full =
+                new LogFullException("cannot allocate " + size + " more bytes on the disk: " + cause.getMessage());
         full.initCause(cause);
         return full;
     }

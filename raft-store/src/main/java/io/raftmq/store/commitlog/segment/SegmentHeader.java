@@ -38,7 +38,8 @@ public record SegmentHeader(long start, long salt, boolean cold) {
         for (int at = 0; at + ENCODED <= block.limit(); at += COPY) {
             if (block.getLong(at) == MAGIC && block.getInt(at + 32) == Checksums.of(block, at, 32)) {
                 if (block.getInt(at + 8) != VERSION) {
-                    throw new UnsupportedFormatException("a log segment has format " + block.getInt(at + 8) + "; this version reads " + VERSION + ": run the newer version");
+                    throw new UnsupportedFormatException("a log segment has format " + block.getInt(at + 8)
+                            + "; this version reads " + VERSION + ": run the newer version");
                 }
                 return new SegmentHeader(block.getLong(at + 16), block.getLong(at + 24), block.getInt(at + 12) == 1);
             }

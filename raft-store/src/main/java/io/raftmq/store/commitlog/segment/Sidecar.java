@@ -122,7 +122,8 @@ public final class Sidecar implements AutoCloseable {
             return null;
         }
         if (all.getInt(8) != VERSION) {
-            throw new UnsupportedFormatException("a segment's index has format " + all.getInt(8) + "; this version reads " + VERSION + ": run the newer version");
+            throw new UnsupportedFormatException("a segment's index has format " + all.getInt(8)
+                    + "; this version reads " + VERSION + ": run the newer version");
         }
         if (all.getLong(16) != segment.start() || all.getLong(24) != segment.salt()) {
             return null;

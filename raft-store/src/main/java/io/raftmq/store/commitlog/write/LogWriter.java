@@ -140,7 +140,8 @@ public final class LogWriter {
         }
         files.measureDisk();
         if (needed > left(request.urgency())) {
-            throw new LogFullException("the log is full: " + needed + " bytes are needed, " + left(request.urgency()) + " are left; the rest is reserved for reclaiming space. Shorten retention, or add space");
+            throw new LogFullException("the log is full: " + needed + " bytes are needed, " + left(request.urgency())
+                    + " are left; the rest is reserved for reclaiming space. Shorten retention, or add space");
         }
     }
 

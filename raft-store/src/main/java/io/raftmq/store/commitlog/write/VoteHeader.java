@@ -38,7 +38,8 @@ public record VoteHeader(long salt, int records, boolean anyoneDamaged) {
         for (int at = 0; at < BYTES && at + CRC_AT + 4 <= file.limit(); at += COPY) {
             if (file.getLong(at) == MAGIC && file.getInt(at + CRC_AT) == Checksums.of(file, at, CRC_AT)) {
                 if (file.getInt(at + 8) != VERSION) {
-                    throw new UnsupportedFormatException("the vote journal has format " + file.getInt(at + 8) + "; this version reads " + VERSION + ": run the newer version");
+                    throw new UnsupportedFormatException("the vote journal has format " + file.getInt(at + 8)
+                            + "; this version reads " + VERSION + ": run the newer version");
                 }
                 return new VoteHeader(file.getLong(at + 12), file.getInt(at + 20), file.getInt(at + 24) == 1);
             }

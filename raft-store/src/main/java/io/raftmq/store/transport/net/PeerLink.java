@@ -103,7 +103,8 @@ final class PeerLink implements PeerConnection.Owner {
                 correlation, ConnectionSettings.costOf(frame.readableBytes()), deadline, executor, fallback, reply);
         if (!pending.register(call)) {
             frame.release();
-            throw new RemotingException("more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
+            throw new RemotingException(
+                    "more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
         }
         try {
             if (!outbox.offer(frame, call, type.urgencyOf(request)) && pending.withdraw(call)) {
