@@ -7,12 +7,13 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The error reference, from {@link ErrorCode} and the Javadoc of {@link FailureCode}. */
+/** The error reference, from the Javadoc of {@link ErrorCode} and, for the client's own codes, {@link FailureCode}. */
 final class ErrorReference {
     private ErrorReference() {}
 
     static String markdown() {
         String source = Repository.read("client/src/main/java/io/raftmq/client/FailureCode.java");
+        String wireSource = Repository.read("client/src/main/java/io/raftmq/client/wire/ErrorCode.java");
         StringBuilder page = new StringBuilder("""
                 # Error codes
 
@@ -34,7 +35,7 @@ final class ErrorReference {
                     FailureCode code = FailureCode.valueOf(wire.name());
                     ofClient.remove(code);
                     page.append(Markdown.row(
-                            "`" + code + "`", Integer.toString(wire.id()), retried(wire), javadoc(source, code)));
+                            "`" + code + "`", Integer.toString(wire.id()), retried(wire), javadoc(wireSource, code)));
                 });
         page.append(
                 "\n## Errors that arise in the client\n\nThese have no number. The client retries `CONNECTION_LOST` until the operation's timeout.\n\n");
@@ -55,7 +56,7 @@ final class ErrorReference {
     private static String javadoc(String source, FailureCode code) {
         return Repository.find("(?s)/\\*\\*((?:(?!\\*/).)*)\\*/\\s*" + code + "\\b", source)
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("FailureCode." + code + " has no Javadoc"))
+                .orElseThrow(() -> new AssertionError(code + " has no Javadoc"))
                 .replaceAll("\\s*\\n\\s*\\*", " ")
                 .replaceAll("\\{@(?:code|link) #?([^}]*)}", "`$1`")
                 .replaceAll("(?<=\\w)#(?=\\w)", ".")
