@@ -1,6 +1,7 @@
 package io.raftmq.client;
 
 import java.util.ServiceLoader;
+import java.util.Set;
 
 /**
  * A connection to one cluster, from which producers, consumers and the admin interface are made. They share its
@@ -101,8 +102,17 @@ public interface RaftMqClient extends AutoCloseable {
         return replier(ProducerOptions.defaults());
     }
 
-    /** A replier, which sends as the options say. */
+    /**
+     * A replier that sends with these options and creates no topics. If the client has credentials, it replies only to {@value
+     * RequesterOptions#DEFAULT_REPLY_TOPIC} and the topics in the system property {@code raftmq.reply.topics} (separated by
+     * commas); without credentials also to any other topic that a {@link Requester} chose.
+     */
     Replier replier(ProducerOptions options);
+
+    /** A replier that replies only to the given topics. */
+    default Replier replier(ProducerOptions options, Set<String> replyTopics) {
+        throw new UnsupportedOperationException("this client cannot restrict a replier's topics");
+    }
 
     /** The cluster's administration. */
     Admin admin();

@@ -14,7 +14,7 @@ public interface Replier extends AutoCloseable {
         byte[] answer(MessageView request) throws Exception;
     }
 
-    /** Whether the message is a request: somebody may be waiting for a reply to it. */
+    /** Whether the message is a request: it has a valid reply address, in a topic that this replier allows. */
     boolean isRequest(MessageView message);
 
     /**

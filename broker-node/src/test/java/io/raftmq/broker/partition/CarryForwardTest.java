@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.partition.state.StateLoader;
@@ -131,7 +132,8 @@ class CarryForwardTest {
         p.now += 50_000;
         trim();
         List<Body> plan = plan(100_000);
-        assertThat(p.committed(p.leader.decideCancelTimer(id, p.now))).isEqualTo(Cancelled.NOW);
+        assertThat(p.committed(p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOW);
         carry(plan.get(0));
         assertThat(p.machine.trimmableRaftIndex()).isEqualTo(p.machine.queueRaftIndex());
         assertThat(plan(100_000)).isEmpty();

@@ -14,6 +14,7 @@ import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.SharedProgress;
 import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
@@ -128,7 +129,7 @@ public final class PartitionStateSamples {
         long farIndex = p.index;
         long cancelled = p.committed(p.leader.decideProduce(HeldBatches.timed(FAR), p.now))
                 .heldId();
-        p.committed(p.leader.decideCancelTimer(cancelled, p.now));
+        p.committed(p.leader.decideCancelTimer(cancelled, HeldAccess.ALL, p.now));
         p.committed(p.leader.decideProduce(HeldBatches.timed(p.now + 1_000), p.now));
         p.now += 2 * Checkpoints.MINUTE_MS;
         assertThat(p.leader.fireTimers(p.now)).isNotNull();
@@ -158,7 +159,7 @@ public final class PartitionStateSamples {
                                     ? TransactionDecision.TRANSACTION_ROLLBACK
                                     : TransactionDecision.TRANSACTION_COMMIT));
         }
-        p.committed(p.leader.decideEnd(ends.build(), p.now));
+        p.committed(p.leader.decideEnd(ends.build(), HeldAccess.ALL, p.now));
         assertThat(p.committed(p.leader.decideForgetDecisions(p.now))).isTrue();
     }
 

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.TransactionLimits;
 import io.raftmq.broker.partition.result.Produced;
@@ -198,13 +199,14 @@ final class RandomPartitionLog {
     private void settleHeld() {
         long id = Math.max(1, lastHeldId + 2 - random.nextInt(8));
         switch (random.nextInt(4)) {
-            case 0 -> p.leader.decideCancelTimer(id, p.now);
+            case 0 -> p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now);
             case 1 ->
                 p.leader.decideCheck(
                         CheckTransactionsRequest.newBuilder()
                                 .setProducerGroup("shop")
                                 .setMaxChecks(3)
                                 .build(),
+                        HeldAccess.ALL,
                         p.now);
             default ->
                 p.leader.decideEnd(
@@ -217,6 +219,7 @@ final class RandomPartitionLog {
                                                         ? TransactionDecision.TRANSACTION_COMMIT
                                                         : TransactionDecision.TRANSACTION_ROLLBACK))
                                 .build(),
+                        HeldAccess.ALL,
                         p.now);
         }
     }

@@ -181,7 +181,7 @@ class StoryTest {
         fail(receive("anna", 1), "", true);
         String reader = DeadLetterNames.of(GROUP, "mender");
         p.committed(p.leader.decideReceive(p.receiveRequest(1).setGroup(reader).build(), p.now));
-        assertThat(p.machine.stories().groupsAfter("", 10)).containsExactly(GROUP);
+        assertThat(p.machine.stories().groupsAfter("", group -> true, 10)).containsExactly(GROUP);
         assertThat(kinds(0)).containsExactly(EventKind.LEASED, EventKind.DEAD);
     }
 }

@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.HeldLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.timer.DeliveryTime;
 import io.raftmq.broker.partition.query.PendingTimer;
 import io.raftmq.broker.partition.result.Cancelled;
@@ -131,15 +132,17 @@ class TimerTest {
     void aCancelledTimerDoesNotFire() {
         long t = p.now + 1_000;
         long first = send(HeldBatches.timed(t, t, t)).heldId();
-        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, p.now))).isEqualTo(Cancelled.NOW);
-        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, p.now)))
+        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOW);
+        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, HeldAccess.ALL, p.now)))
                 .as("asked again since the answer was lost")
                 .isEqualTo(Cancelled.BEFORE);
-        assertThat(p.committed(p.leader.decideCancelTimer(first + 3, p.now))).isEqualTo(Cancelled.NOT);
+        assertThat(p.committed(p.leader.decideCancelTimer(first + 3, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOT);
         p.leaderChange();
         p.reload();
         p.leader = p.machine.startLeading(++p.term);
-        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, p.now)))
+        assertThat(p.committed(p.leader.decideCancelTimer(first + 1, HeldAccess.ALL, p.now)))
                 .as("wherever that is")
                 .isEqualTo(Cancelled.BEFORE);
         assertThat(p.machine.waiting().timers(0, 0, 10))
@@ -147,7 +150,8 @@ class TimerTest {
                 .containsExactly(first, first + 2);
         p.now = t;
         assertThat(fireAll()).isEqualTo(2);
-        assertThat(p.committed(p.leader.decideCancelTimer(first, p.now))).isEqualTo(Cancelled.NOT);
+        assertThat(p.committed(p.leader.decideCancelTimer(first, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOT);
         assertThat(p.machine.messages().scan(0, Integer.MAX_VALUE, 10))
                 .extracting(QueueEntry::firstSlot)
                 .containsExactly(0, 2);

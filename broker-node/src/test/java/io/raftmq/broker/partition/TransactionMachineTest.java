@@ -11,6 +11,7 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
 import io.raftmq.broker.partition.model.transaction.TransactionLimits;
@@ -74,21 +75,25 @@ class TransactionMachineTest {
     @Test
     void whatIsOutOfBoundsIsRefused() {
         EndTransactionRequest.Builder ends = EndTransactionRequest.newBuilder().setProducerGroup(GROUP);
-        partition.refused(partition.leader.decideEnd(ends.build(), partition.now), ErrorCode.INVALID_ARGUMENT);
+        partition.refused(
+                partition.leader.decideEnd(ends.build(), HeldAccess.ALL, partition.now), ErrorCode.INVALID_ARGUMENT);
         for (int i = 0; i <= 1_000; i++) {
             ends.addEnds(commit(i));
         }
-        partition.refused(partition.leader.decideEnd(ends.build(), partition.now), ErrorCode.INVALID_ARGUMENT);
+        partition.refused(
+                partition.leader.decideEnd(ends.build(), HeldAccess.ALL, partition.now), ErrorCode.INVALID_ARGUMENT);
         EndTransactionRequest nameless =
                 EndTransactionRequest.newBuilder().addEnds(commit(1)).build();
-        partition.refused(partition.leader.decideEnd(nameless, partition.now), ErrorCode.INVALID_ARGUMENT);
+        partition.refused(
+                partition.leader.decideEnd(nameless, HeldAccess.ALL, partition.now), ErrorCode.INVALID_ARGUMENT);
         for (int most : new int[] {-1, 0, 1_001}) {
             partition.refused(
-                    partition.leader.decideCheck(checkRequest(most), partition.now), ErrorCode.INVALID_ARGUMENT);
+                    partition.leader.decideCheck(checkRequest(most), HeldAccess.ALL, partition.now),
+                    ErrorCode.INVALID_ARGUMENT);
         }
         partition.refused(
                 partition.leader.decideCheck(
-                        CheckTransactionsRequest.newBuilder().setMaxChecks(1).build(), partition.now),
+                        CheckTransactionsRequest.newBuilder().setMaxChecks(1).build(), HeldAccess.ALL, partition.now),
                 ErrorCode.INVALID_ARGUMENT);
     }
 
@@ -142,7 +147,8 @@ class TransactionMachineTest {
                 .addEnds(end(id, TransactionDecision.TRANSACTION_ROLLBACK, 0))
                 .addEnds(end(id, TransactionDecision.TRANSACTION_COMMIT, 0))
                 .build();
-        List<TransactionEnded> results = partition.committed(partition.leader.decideEnd(both, partition.now));
+        List<TransactionEnded> results =
+                partition.committed(partition.leader.decideEnd(both, HeldAccess.ALL, partition.now));
         assertThat(results)
                 .extracting(TransactionEnded::getError)
                 .containsExactly(0, ErrorCode.TRANSACTION_DECIDED.id(), 0);
@@ -155,7 +161,7 @@ class TransactionMachineTest {
         EndTransactionRequest.Builder foreign =
                 EndTransactionRequest.newBuilder().setProducerGroup("others").addEnds(commit(id));
         assertThat(partition
-                        .now(partition.leader.decideEnd(foreign.build(), partition.now))
+                        .now(partition.leader.decideEnd(foreign.build(), HeldAccess.ALL, partition.now))
                         .get(0)
                         .getError())
                 .isEqualTo(ErrorCode.UNKNOWN_TRANSACTION.id());
@@ -163,7 +169,7 @@ class TransactionMachineTest {
         assertThat(end(commit(-1)).getError()).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION.id());
         foreign.setOperator(true).setProducerGroup("");
         assertThat(partition
-                        .committed(partition.leader.decideEnd(foreign.build(), partition.now))
+                        .committed(partition.leader.decideEnd(foreign.build(), HeldAccess.ALL, partition.now))
                         .get(0)
                         .getBy())
                 .isEqualTo(TransactionDecider.DECIDED_BY_OPERATOR);
@@ -216,7 +222,8 @@ class TransactionMachineTest {
             asked.addAll(more);
         }
         assertThat(asked).hasSize(most);
-        assertThat(partition.leader.nextCheckAt(GROUP, partition.now)).isGreaterThan(partition.now);
+        assertThat(partition.leader.nextCheckAt(GROUP, HeldAccess.ALL, partition.now))
+                .isGreaterThan(partition.now);
         end(end(asked.get(0).transaction().id(), TransactionDecision.TRANSACTION_UNKNOWN, 1));
         assertThat(ask(100)).hasSize(1);
         partition.now += 1_000;
@@ -248,7 +255,7 @@ class TransactionMachineTest {
         long id = begin(small, 2);
         small.refused(small.leader.decideHalf(TestBatches.half(2), TERMS, small.now), ErrorCode.BUSY);
         assertThat(small.produce(5)).as("others go on").isZero();
-        small.committed(small.leader.decideEnd(request(rollback(id)), small.now));
+        small.committed(small.leader.decideEnd(request(rollback(id)), HeldAccess.ALL, small.now));
         assertThat(begin(small, 2)).isEqualTo(id + 2);
     }
 
@@ -314,7 +321,7 @@ class TransactionMachineTest {
         EndTransactionRequest.Builder request =
                 EndTransactionRequest.newBuilder().setProducerGroup(GROUP);
         LongStream.range(late, late + 110).forEach(id -> request.addEnds(rollback(id)));
-        brief.committed(brief.leader.decideEnd(request.build(), brief.now));
+        brief.committed(brief.leader.decideEnd(request.build(), HeldAccess.ALL, brief.now));
         assertThat(end(brief, rollback(old)).getError()).isEqualTo(ErrorCode.TRANSACTION_DECIDED.id());
         assertThat(brief.committed(brief.leader.decideForgetDecisions(brief.now)))
                 .isTrue();
@@ -350,8 +357,8 @@ class TransactionMachineTest {
                     if (!open.isEmpty()) {
                         long id = open.remove(random.nextInt(open.size()));
                         boolean committed = random.nextBoolean();
-                        TransactionEnded ended = each.committed(
-                                        each.leader.decideEnd(request(committed ? commit(id) : rollback(id)), each.now))
+                        TransactionEnded ended = each.committed(each.leader.decideEnd(
+                                        request(committed ? commit(id) : rollback(id)), HeldAccess.ALL, each.now))
                                 .get(0);
                         assertThat(ended.getError()).as("seed %d", seed).isZero();
                         decided.put(id, committed);
@@ -366,12 +373,13 @@ class TransactionMachineTest {
                         List<Map.Entry<Long, Boolean>> all = new ArrayList<>(decided.entrySet());
                         Map.Entry<Long, Boolean> one = all.get(random.nextInt(all.size()));
                         TransactionEnd opposite = one.getValue() ? rollback(one.getKey()) : commit(one.getKey());
-                        TransactionEnded again = each.committed(each.leader.decideEnd(request(opposite), each.now))
+                        TransactionEnded again = each.committed(
+                                        each.leader.decideEnd(request(opposite), HeldAccess.ALL, each.now))
                                 .get(0);
                         assertThat(again.getError()).as("seed %d", seed).isEqualTo(ErrorCode.TRANSACTION_DECIDED.id());
                     }
                 }
-                case 6 -> each.committed(each.leader.decideCheck(checkRequest(5), each.now));
+                case 6 -> each.committed(each.leader.decideCheck(checkRequest(5), HeldAccess.ALL, each.now));
                 default -> {
                     if (random.nextInt(4) == 0) {
                         each.reload();
@@ -406,7 +414,7 @@ class TransactionMachineTest {
     }
 
     private Decision<List<TransactionEnded>> decide(TransactionEnd end) {
-        return partition.leader.decideEnd(request(end), partition.now);
+        return partition.leader.decideEnd(request(end), HeldAccess.ALL, partition.now);
     }
 
     private TransactionEnded end(TransactionEnd end) {
@@ -414,7 +422,8 @@ class TransactionMachineTest {
     }
 
     private static TransactionEnded end(TestPartition in, TransactionEnd end) {
-        return in.committed(in.leader.decideEnd(request(end), in.now)).get(0);
+        return in.committed(in.leader.decideEnd(request(end), HeldAccess.ALL, in.now))
+                .get(0);
     }
 
     private static EndTransactionRequest request(TransactionEnd end) {
@@ -441,7 +450,7 @@ class TransactionMachineTest {
     }
 
     private List<HalfMessage> ask(int most) {
-        return partition.committed(partition.leader.decideCheck(checkRequest(most), partition.now));
+        return partition.committed(partition.leader.decideCheck(checkRequest(most), HeldAccess.ALL, partition.now));
     }
 
     private static CheckTransactionsRequest checkRequest(int most) {

@@ -14,6 +14,7 @@ import io.raftmq.client.wire.proto.ListTimersRequest;
 import io.raftmq.client.wire.proto.ListTimersResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -46,23 +47,26 @@ final class TimerCalls {
             request.setFromDueMs(after.deliverAt().toEpochMilli())
                     .setFromHeldId(after.messageId().offset() + 1);
         }
-        long[] asked = new long[1];
-        ListTimersResponse answer = call(
-                in.topic(),
-                in.partition(),
-                ApiKey.LIST_TIMERS,
-                uid -> {
-                    asked[0] = uid;
-                    return request.setTopicUid(uid).build();
-                },
-                ListTimersResponse.parser());
-        return answer.getTimersList().stream()
-                .map(timer -> new PendingTimer(
-                        new MessageId(asked[0], in.partition(), timer.getHeldId(), true),
-                        in.topic(),
-                        Instant.ofEpochMilli(timer.getDueMs()),
-                        Instant.ofEpochMilli(timer.getHeldMs())))
-                .toList();
+        List<PendingTimer> timers = new ArrayList<>();
+        ListTimersResponse page;
+        do {
+            page = call(
+                    in.topic(),
+                    in.partition(),
+                    ApiKey.LIST_TIMERS,
+                    uid -> request.setTopicUid(uid).build(),
+                    ListTimersResponse.parser());
+            page.getTimersList()
+                    .forEach(timer -> timers.add(new PendingTimer(
+                            new MessageId(request.getTopicUid(), in.partition(), timer.getHeldId(), true),
+                            in.topic(),
+                            Instant.ofEpochMilli(timer.getDueMs()),
+                            Instant.ofEpochMilli(timer.getHeldMs()))));
+            request.setFromDueMs(page.getNextDueMs())
+                    .setFromHeldId(page.getNextHeldId())
+                    .setMax(max - timers.size());
+        } while (page.getNextHeldId() > 0 && timers.size() < max);
+        return List.copyOf(timers);
     }
 
     private <T extends MessageLite> T call(

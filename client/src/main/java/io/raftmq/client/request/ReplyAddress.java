@@ -5,6 +5,7 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.TopicPartition;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ record ReplyAddress(TopicPartition partition, String requester, long correlation
     private static final String PARTITION = "raftmq.reply.partition";
     private static final String REQUESTER = "raftmq.requester";
     private static final String CORRELATION = "raftmq.correlation";
+    private static final int MAX_REQUESTER_LENGTH = 255;
+    private static final Pattern GENERATED_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     /** The request, with this as the address of its reply. Unless it says how long it lives, it lives for {@code timeout}. */
     Message on(Message request, Duration timeout) {
@@ -32,16 +35,31 @@ record ReplyAddress(TopicPartition partition, String requester, long correlation
                 .build();
     }
 
-    /** The address that a request carries, or null if it carries none. */
+    /** The address that a request carries, or null if it carries none or an invalid one. */
     static @Nullable ReplyAddress of(MessageView request) {
         Map<String, String> properties = request.properties();
         String topic = properties.get(TOPIC);
         String requester = properties.get(REQUESTER);
         long partition = number(properties.get(PARTITION));
         long correlation = number(properties.get(CORRELATION));
-        return topic == null || requester == null || correlation < 0 || partition < 0 || partition > Integer.MAX_VALUE
-                ? null
-                : new ReplyAddress(new TopicPartition(topic, (int) partition), requester, correlation);
+        if (topic == null || requester == null || correlation < 0 || partition < 0 || partition > Integer.MAX_VALUE) {
+            return null;
+        }
+        if (requester.isEmpty() || requester.length() > MAX_REQUESTER_LENGTH) {
+            return null;
+        }
+        try {
+            ReplyAddress address = new ReplyAddress(new TopicPartition(topic, (int) partition), requester, correlation);
+            Message unused = address.reply(new byte[0]); // validates the topic and the partition
+            return address;
+        } catch (IllegalArgumentException invalid) {
+            return null;
+        }
+    }
+
+    /** Whether the requester's id has the form that a requester generates, rather than being a tag of somebody's choice. */
+    boolean hasGeneratedRequesterId() {
+        return GENERATED_ID.matcher(requester).matches();
     }
 
     /** A reply to this address. */

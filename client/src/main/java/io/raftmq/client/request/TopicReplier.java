@@ -5,6 +5,7 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageListener;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.Replier;
 import io.raftmq.client.SendReceipt;
@@ -22,20 +23,44 @@ public final class TopicReplier implements Replier {
             EnumSet.of(FailureCode.UNKNOWN_TOPIC, FailureCode.UNKNOWN_PARTITION, FailureCode.MESSAGE_TOO_LARGE);
 
     private final Producer producer;
+    private final ReplyTopics topics;
     private final Runnable onClose;
 
     /**
      * @param producer of this replier alone; creates no topics
      * @param onClose run once, when the replier is closed
      */
-    public TopicReplier(Producer producer, Runnable onClose) {
+    public TopicReplier(Producer producer, ReplyTopics topics, Runnable onClose) {
         this.producer = producer;
+        this.topics = topics;
         this.onClose = onClose;
+    }
+
+    /** The options for a replier's producer: as given, but it creates no topics. */
+    public static ProducerOptions sending(ProducerOptions given) {
+        return new ProducerOptions(
+                given.producerGroup(),
+                given.idempotent(),
+                given.deliveryTimeout(),
+                given.maxBlock(),
+                given.bufferBytes(),
+                given.bufferMessages(),
+                given.failWhenFull(),
+                given.maxBatchBytes(),
+                given.maxMessageBytes(),
+                given.maxInFlight(),
+                given.compression(),
+                false,
+                given.partitionSelector(),
+                given.retryOtherPartition(),
+                given.bornHost(),
+                given.interceptors());
     }
 
     @Override
     public boolean isRequest(MessageView message) {
-        return ReplyAddress.of(message) != null;
+        ReplyAddress address = ReplyAddress.of(message);
+        return address != null && topics.allow(address);
     }
 
     @Override
@@ -48,12 +73,22 @@ public final class TopicReplier implements Replier {
         return producer.sendAsync(addressOf(request).reply(body));
     }
 
-    private static ReplyAddress addressOf(MessageView request) {
+    private ReplyAddress addressOf(MessageView request) {
         ReplyAddress address = ReplyAddress.of(request);
         if (address == null) {
             throw new IllegalArgumentException(request + " is not a request: it has no reply address");
         }
+        if (!topics.allow(address)) {
+            throw new IllegalArgumentException(notAllowed(request, address));
+        }
         return address;
+    }
+
+    private String notAllowed(MessageView request, ReplyAddress address) {
+        return request + " gets no reply: its reply topic "
+                + address.partition().topic() + " is not one of this replier's, " + topics
+                + ". To allow it, pass it to RaftMqClient.replier or list it in the system property "
+                + ReplyTopics.PROPERTY;
     }
 
     @Override
@@ -61,8 +96,11 @@ public final class TopicReplier implements Replier {
         return message -> {
             try {
                 byte[] body = answering.answer(message);
-                if (isRequest(message)) {
+                ReplyAddress address = ReplyAddress.of(message);
+                if (address != null && topics.allow(address)) {
                     replyIfPossible(message, body);
+                } else if (address != null) {
+                    LOG.warn("{}", notAllowed(message, address));
                 }
                 return ConsumeResult.SUCCESS;
             } catch (Exception e) {

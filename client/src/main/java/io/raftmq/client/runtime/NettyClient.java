@@ -42,6 +42,7 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.ClientTls;
 import io.raftmq.client.net.Connections;
 import io.raftmq.client.producer.BatchingProducer;
+import io.raftmq.client.request.ReplyTopics;
 import io.raftmq.client.request.TopicReplier;
 import io.raftmq.client.request.TopicRequester;
 import io.raftmq.client.routing.ClusterCalls;
@@ -52,6 +53,7 @@ import io.raftmq.client.transaction.CheckedProducer;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -219,8 +221,17 @@ final class NettyClient implements RaftMqClient {
 
     @Override
     public Replier replier(ProducerOptions producerOptions) {
-        Producer sending = producer(producerOptions);
-        return child(Stage.SERVICES, onClose -> new TopicReplier(sending, onClose), Replier::close);
+        return replier(producerOptions, ReplyTopics.defaults(options.credentials() == null));
+    }
+
+    @Override
+    public Replier replier(ProducerOptions producerOptions, Set<String> replyTopics) {
+        return replier(producerOptions, ReplyTopics.only(replyTopics));
+    }
+
+    private Replier replier(ProducerOptions producerOptions, ReplyTopics topics) {
+        Producer sending = producer(TopicReplier.sending(producerOptions));
+        return child(Stage.SERVICES, onClose -> new TopicReplier(sending, topics, onClose), Replier::close);
     }
 
     @Override

@@ -17,6 +17,8 @@ public final class FeatureLevel {
     public static final int USERS = 2;
     /** From here on the log carries what replicas and their reports are checked by. */
     public static final int INTEGRITY = 3;
+    /** From here on timed and half messages record the user who sent them. */
+    public static final int OWNERS = 3;
 
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.format.TransactionRecord.EndTransactions;
 import io.raftmq.broker.partition.format.TransactionRecord.ForgetDecisions;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.transaction.AppliedTransactions;
 import io.raftmq.broker.partition.model.transaction.CheckWindow;
@@ -76,7 +77,7 @@ final class HalfDecider {
         return new BeginTransactions(terms.getProducerGroup(), TransactionTermsCheck.schedule(terms), firstId, count);
     }
 
-    Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, long nowMs) {
+    Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, HeldAccess access, long nowMs) {
         Decision.Refused<List<TransactionEnded>> refused = Checks.first(
                 pipeline.refused(),
                 request.getOperator() ? null : Checks.group(request.getProducerGroup()),
@@ -88,7 +89,7 @@ final class HalfDecider {
         List<TransactionEnded> results = new ArrayList<>();
         Ending ending = new Ending(time);
         for (TransactionEnd end : request.getEndsList()) {
-            ErrorCode error = end(request, end, ending);
+            ErrorCode error = end(request, access, end, ending);
             results.add(error == null ? TransactionEnded.getDefaultInstance() : failed(error));
         }
         ProposedEntry entry = ending.close();
@@ -101,7 +102,7 @@ final class HalfDecider {
     }
 
     /** Takes over questions that are due to the group; empty if none is, or if enough are out. */
-    Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, long nowMs) {
+    Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, HeldAccess access, long nowMs) {
         String group = request.getProducerGroup();
         Decision.Refused<List<HalfMessage>> refused = Checks.first(
                 pipeline.refused(),
@@ -114,7 +115,8 @@ final class HalfDecider {
         int room = Math.min(request.getMaxChecks(), window.room(group, time));
         List<HalfMessage> asked = new ArrayList<>();
         long bytes = 0;
-        for (OpenTransaction due : transactions().due(group, time, room)) {
+        for (OpenTransaction due :
+                transactions().due(group, owner -> access.coversTransaction(owner, group), time, room)) {
             HeldRun message = pipeline.view().held.find(due.id());
             bytes += message == null ? 0 : message.length();
             if (!asked.isEmpty() && bytes > MAX_CHECK_BYTES) {
@@ -133,8 +135,8 @@ final class HalfDecider {
     }
 
     /** When the group may have to be asked next, group time in ms; Long.MAX_VALUE if it has no open transaction. */
-    long nextCheckAt(String group, AppliedTransactions applied, long nowMs) {
-        long due = applied.nextCheckAt(group);
+    long nextCheckAt(String group, HeldAccess access, AppliedTransactions applied, long nowMs) {
+        long due = applied.nextCheckAt(group, owner -> access.coversTransaction(owner, group));
         return due == Long.MAX_VALUE ? due : Math.max(due, window.nextRoomAt(group, nowMs));
     }
 
@@ -173,11 +175,15 @@ final class HalfDecider {
     }
 
     /** Notes what is to be decided; answers what keeps it from being, or null. */
-    private @Nullable ErrorCode end(EndTransactionRequest request, TransactionEnd end, Ending ending) {
+    private @Nullable ErrorCode end(
+            EndTransactionRequest request, HeldAccess access, TransactionEnd end, Ending ending) {
         OpenTransaction open = transactions().open(end.getId());
         if (open == null) {
             Decided decided = transactions().decided(end.getId());
             return decided == null ? ErrorCode.UNKNOWN_TRANSACTION : null;
+        }
+        if (!access.coversTransaction(open.owner(), open.group())) {
+            return ErrorCode.UNKNOWN_TRANSACTION;
         }
         if (!request.getOperator() && !open.group().equals(request.getProducerGroup())) {
             return ErrorCode.UNKNOWN_TRANSACTION;

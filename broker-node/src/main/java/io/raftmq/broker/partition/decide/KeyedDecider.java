@@ -20,7 +20,6 @@ import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -95,16 +94,15 @@ final class KeyedDecider {
         }
         StoreKeyed record = new StoreKeyed(batch.header(), batch.traits(), batch.index(), windowMs, slots(sifted));
         if (batch.header().kind().isHeld()) {
-            return hold(record, batch, terms.transaction(), time);
+            return hold(record, batch, terms, time);
         }
         Produced answer = new Produced(pipeline.view().head.endOffset(), time, false, stored(sifted));
-        return new Decision.Await<>(pipeline.append(null, record, batch.bytes(), time), answer);
+        return new Decision.Await<>(pipeline.append(List.of(), record, batch.bytes(), time), answer);
     }
 
-    private Decision<Produced> hold(
-            StoreKeyed record, CheckedBatch batch, @Nullable TransactionTerms transaction, long time) {
+    private Decision<Produced> hold(StoreKeyed record, CheckedBatch batch, SendTerms terms, long time) {
         long id = pipeline.view().head.held().nextId();
-        PartitionRecord before = transaction == null ? null : HalfDecider.begin(transaction, id, 1);
+        List<PartitionRecord> before = terms.beforeHeld(id, 1);
         return new Decision.Await<>(
                 pipeline.append(before, record, batch.bytes(), time), Produced.held(id, time, false));
     }

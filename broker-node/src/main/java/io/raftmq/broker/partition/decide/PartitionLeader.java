@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.AppliedTransactions;
 import io.raftmq.broker.partition.model.transaction.CheckWindow;
@@ -152,7 +153,7 @@ public final class PartitionLeader {
      * its key within that time is answered as it was stored then. BUSY too when too many keys are remembered.
      */
     public Decision<Produced> decideProduce(CheckedBatch batch, long dedupeWindowMs, long nowMs) {
-        return produce.decide(batch, new SendTerms(null, dedupeWindowMs), nowMs);
+        return decideSend(batch, null, dedupeWindowMs, HeldAccess.NO_OWNER, nowMs);
     }
 
     /**
@@ -160,7 +161,13 @@ public final class PartitionLeader {
      * {@link #decideProduce}, and MESSAGE_TOO_LARGE; BUSY if too many wait.
      */
     public Decision<Produced> decideHalf(CheckedBatch batch, TransactionTerms terms, long dedupeWindowMs, long nowMs) {
-        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs), nowMs);
+        return decideSend(batch, terms, dedupeWindowMs, HeldAccess.NO_OWNER, nowMs);
+    }
+
+    /** As {@link #decideHalf}, or without terms {@link #decideProduce}; timed and half messages record their owner. */
+    public Decision<Produced> decideSend(
+            CheckedBatch batch, @Nullable TransactionTerms terms, long dedupeWindowMs, String owner, long nowMs) {
+        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner), nowMs);
     }
 
     /** As the other, with the window of topics that set none. */
@@ -172,18 +179,18 @@ public final class PartitionLeader {
      * Ends transactions; answers one result an end: UNKNOWN_TRANSACTION, TRANSACTION_DECIDED if the opposite holds,
      * STALE_CHECK. INVALID_ARGUMENT, BUSY.
      */
-    public Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, long nowMs) {
-        return halves.decideEnd(request, nowMs);
+    public Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, HeldAccess access, long nowMs) {
+        return halves.decideEnd(request, access, nowMs);
     }
 
     /** Takes over questions about a producer group's transactions that are due; empty if none is, or if enough are out. */
-    public Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, long nowMs) {
-        return halves.decideCheck(request, nowMs);
+    public Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, HeldAccess access, long nowMs) {
+        return halves.decideCheck(request, access, nowMs);
     }
 
     /** When a producer group may have to be asked next, group time in ms; Long.MAX_VALUE if it has no open transaction. */
-    public long nextCheckAt(String group, long nowMs) {
-        return halves.nextCheckAt(group, transactions, nowMs);
+    public long nextCheckAt(String group, HeldAccess access, long nowMs) {
+        return halves.nextCheckAt(group, access, transactions, nowMs);
     }
 
     /** When the next transaction is rolled back by force, group time in ms; Long.MAX_VALUE if none is open. */
@@ -349,8 +356,8 @@ public final class PartitionLeader {
     }
 
     /** Cancels a timed message; one cancelled before is told so, and one delivered, or that never was, is not cancelled. */
-    public Decision<Cancelled> decideCancelTimer(long heldId, long nowMs) {
-        return timers.decideCancel(heldId, nowMs);
+    public Decision<Cancelled> decideCancelTimer(long heldId, HeldAccess access, long nowMs) {
+        return timers.decideCancel(heldId, access, nowMs);
     }
 
     /**

@@ -169,15 +169,12 @@ public final class Pipeline {
     /**
      * Adds a batch of messages with keys.
      *
-     * @param before a record that goes before it in the same entry, so that neither comes without the other; or null
+     * @param before records that precede it in the same entry, so that they apply together
      */
-    ProposedEntry append(@Nullable PartitionRecord before, StoreKeyed record, ByteBuffer batch, long timeMs) {
+    ProposedEntry append(List<PartitionRecord> before, StoreKeyed record, ByteBuffer batch, long timeMs) {
         int bytes = batch.remaining() + record.slots().size() * LARGEST_SLOT;
-        ProposedEntry entry = entryFor(before == null ? bytes : RECORD_BYTES + bytes, timeMs);
-        if (before != null) {
-            entry.builder().add(before);
-            apply(before, 0, entry);
-        }
+        ProposedEntry entry = entryFor(before.isEmpty() ? bytes : RECORD_BYTES + bytes, timeMs);
+        addAll(before, entry);
         entry.builder().addKeyed(record, batch);
         apply(record, batch.remaining(), entry);
         return entry;
@@ -208,11 +205,11 @@ public final class Pipeline {
         return entry;
     }
 
-    /** Adds a record and the batch that it speaks of, both to one entry, so that neither comes without the other. */
-    ProposedEntry append(PartitionRecord record, CheckedBatch batch, long timeMs) {
-        ProposedEntry entry = entryFor(RECORD_BYTES + batch.bytes().remaining(), timeMs);
-        entry.builder().add(record);
-        apply(record, 0, entry);
+    /** Adds records and the batch that they describe to one entry, so that they apply together. */
+    ProposedEntry append(List<PartitionRecord> before, CheckedBatch batch, long timeMs) {
+        ProposedEntry entry =
+                entryFor((before.isEmpty() ? 0 : RECORD_BYTES) + batch.bytes().remaining(), timeMs);
+        addAll(before, entry);
         entry.builder().addBatch(batch.bytes());
         apply(
                 new StoreBatch(batch.header(), batch.traits(), batch.index()),
@@ -374,6 +371,13 @@ public final class Pipeline {
             }
         }
         return entry;
+    }
+
+    private void addAll(List<PartitionRecord> records, ProposedEntry entry) {
+        for (PartitionRecord record : records) {
+            entry.builder().add(record);
+            apply(record, 0, entry);
+        }
     }
 
     private void close(ProposedEntry entry) {

@@ -55,7 +55,7 @@ final class ProduceDecider {
             return unfit;
         }
         long time = pipeline.time(nowMs);
-        Decision.Refused<Produced> notHeld = heldRefusal(batch, terms.transaction(), time);
+        Decision.Refused<Produced> notHeld = heldRefusal(batch, terms, time);
         if (notHeld != null) {
             return notHeld;
         }
@@ -137,11 +137,9 @@ final class ProduceDecider {
         }
         boolean held = batch.header().kind().isHeld();
         long first = next(pipeline.view().head, held);
-        TransactionTerms transaction = terms.transaction();
-        ProposedEntry entry = transaction == null
-                ? pipeline.append(batch, time)
-                : pipeline.append(
-                        HalfDecider.begin(transaction, first, batch.header().count()), batch, time);
+        ProposedEntry entry = held
+                ? pipeline.append(terms.beforeHeld(first, batch.header().count()), batch, time)
+                : pipeline.append(batch, time);
         return new Decision.Await<>(entry, produced(first, held, time, false));
     }
 
@@ -154,8 +152,8 @@ final class ProduceDecider {
         return held ? Produced.held(first, storeTimeMs, duplicate) : new Produced(first, storeTimeMs, duplicate);
     }
 
-    private Decision.@Nullable Refused<Produced> heldRefusal(
-            CheckedBatch batch, @Nullable TransactionTerms terms, long time) {
+    private Decision.@Nullable Refused<Produced> heldRefusal(CheckedBatch batch, SendTerms send, long time) {
+        TransactionTerms terms = send.transaction();
         BatchKind kind = batch.header().kind();
         if ((kind == BatchKind.HALF) != (terms != null)) {
             return refuse(
@@ -167,6 +165,10 @@ final class ProduceDecider {
         }
         if (!kind.isHeld()) {
             return null;
+        }
+        int mostBytes = CheckedBatch.MAX_BYTES - Pipeline.RECORD_BYTES;
+        if (!send.owner().isEmpty() && batch.bytes().remaining() > mostBytes) {
+            return refuse(ErrorCode.MESSAGE_TOO_LARGE, "a batch of timed messages has at most " + mostBytes + " bytes");
         }
         int tooFar = DeliveryTime.tooFar(batch.traits(), batch.header().count(), time);
         if (tooFar >= 0) {

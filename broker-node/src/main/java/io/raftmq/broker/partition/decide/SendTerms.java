@@ -1,6 +1,11 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.HeldRecord;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.client.wire.proto.TransactionTerms;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,5 +13,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transaction on which half messages wait; null for batches of other kinds
  * @param dedupeWindowMs how long the dedupe keys of the batch's messages are remembered
+ * @param owner recorded with timed and half messages; empty for none
  */
-record SendTerms(@Nullable TransactionTerms transaction, long dedupeWindowMs) {}
+record SendTerms(@Nullable TransactionTerms transaction, long dedupeWindowMs, String owner) {
+    /** The records that precede a held batch in its entry. */
+    List<PartitionRecord> beforeHeld(long firstId, int count) {
+        List<PartitionRecord> records = new ArrayList<>(2);
+        if (!owner.equals(HeldAccess.NO_OWNER)) {
+            records.add(new HeldRecord.Own(owner, firstId));
+        }
+        if (transaction != null) {
+            records.add(HalfDecider.begin(transaction, firstId, count));
+        }
+        return records;
+    }
+}

@@ -3,10 +3,12 @@ package io.raftmq.broker.partition.decide;
 import io.raftmq.broker.partition.format.HeldRecord.Forget;
 import io.raftmq.broker.partition.format.HeldRecord.Range;
 import io.raftmq.broker.partition.format.HeldRecord.Release;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.timer.DueTimer;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,7 @@ final class TimerDecider {
     }
 
     /** Cancels a timer. Its dedupe key, if it has one, is free again. */
-    Decision<Cancelled> decideCancel(long heldId, long nowMs) {
+    Decision<Cancelled> decideCancel(long heldId, HeldAccess access, long nowMs) {
         Decision.Refused<Cancelled> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -70,6 +72,13 @@ final class TimerDecider {
         HeldRun run = pipeline.view().held.find(heldId);
         if (run == null || run.kind() != BatchKind.TIMED) {
             return pipeline.afterAll(pipeline.view().held.wasForgotten(heldId) ? Cancelled.BEFORE : Cancelled.NOT);
+        }
+        if (!access.coversTimer(run.owner())) {
+            return new Decision.Refused<>(
+                    ErrorCode.FORBIDDEN,
+                    "user " + access.user()
+                            + " may not cancel a timer that another user sent; its sender or an administrator can",
+                    0);
         }
         long time = pipeline.time(nowMs);
         FreedKeys freed = new FreedKeys(pipeline);

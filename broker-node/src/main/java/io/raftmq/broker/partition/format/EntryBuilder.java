@@ -31,7 +31,7 @@ public final class EntryBuilder {
     /** Whether a record, or two, with bodies of {@code bytes} together may join without passing {@code targetBytes}. */
     public boolean hasRoom(int bytes, int targetBytes) {
         return records == 0
-                || (records < EntryFormat.MAX_RECORDS - 1 && (long) entry.size() + LARGEST_HEAD + bytes <= targetBytes);
+                || (records < EntryFormat.MAX_RECORDS - 2 && (long) entry.size() + LARGEST_HEAD + bytes <= targetBytes);
     }
 
     public void addBatch(ByteBuffer batch) {

@@ -25,6 +25,9 @@ final class HeldCodec {
         } else if (record instanceof Forget r) {
             ranges(r.ranges(), to);
             return RecordType.FORGET_HELD;
+        } else if (record instanceof HeldRecord.Own r) {
+            to.text(r.user()).varint(r.firstId());
+            return RecordType.OWN_HELD;
         } else if (record instanceof DropBodies r) {
             long index = 0;
             for (BodyId body : r.bodies()) {
@@ -48,6 +51,7 @@ final class HeldCodec {
         return switch (type) {
             case RecordType.RELEASE -> new Release(ranges(from));
             case RecordType.FORGET_HELD -> new Forget(ranges(from));
+            case RecordType.OWN_HELD -> new HeldRecord.Own(from.text(HeldValues.MAX_OWNER_BYTES), from.varint());
             case RecordType.DROP_BODIES -> new DropBodies(bodies(from));
             case RecordType.CARRY -> {
                 BodyId body = new BodyId(from.varint(), from.varint(0, Integer.MAX_VALUE));

@@ -18,6 +18,9 @@ public sealed interface HeldRecord extends PartitionRecord {
     /** Held messages are forgotten. */
     record Forget(List<Range> ranges) implements HeldRecord {}
 
+    /** The held batch that follows in the same entry, whose first message is {@code firstId}, was sent by this user. */
+    record Own(String user, long firstId) implements HeldRecord {}
+
     /**
      * A body's bytes once more: it lies here from now on.
      *

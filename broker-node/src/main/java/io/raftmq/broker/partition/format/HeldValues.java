@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -15,13 +16,20 @@ import java.util.List;
 public final class HeldValues {
     private static final int TIMED = 0;
     private static final int HALF = 1;
+    /** Added to the kind if the owner's name follows it. */
+    private static final int OWNED = 2;
+
+    static final int MAX_OWNER_BYTES = 255;
 
     private HeldValues() {}
 
     public static byte[] run(HeldRun run) {
-        ByteSink to = new ByteSink(48)
-                .u8(run.kind() == BatchKind.TIMED ? TIMED : HALF)
-                .varint(run.count())
+        boolean owned = !run.owner().equals(HeldAccess.NO_OWNER);
+        ByteSink to = new ByteSink(48).u8((run.kind() == BatchKind.TIMED ? TIMED : HALF) + (owned ? OWNED : 0));
+        if (owned) {
+            to.text(run.owner());
+        }
+        to.varint(run.count())
                 .varint(run.dueMs())
                 .varint(run.body().raftIndex())
                 .varint(run.body().position())
@@ -43,9 +51,10 @@ public final class HeldValues {
     public static HeldRun run(long first, byte[] value) {
         ByteSource from = new ByteSource(value);
         int kind = from.u8();
-        if (kind > HALF) {
+        if (kind > HALF + OWNED) {
             throw new UnreadableEntryException("unknown kind of delayed or half message: " + kind);
         }
+        String owner = kind >= OWNED ? from.text(MAX_OWNER_BYTES) : HeldAccess.NO_OWNER;
         int count = from.varint(1, Integer.MAX_VALUE);
         long dueMs = from.varint();
         BodyId body = new BodyId(from.varint(), from.varint(0, Integer.MAX_VALUE));
@@ -58,7 +67,7 @@ public final class HeldValues {
         return new HeldRun(
                 first,
                 count,
-                kind == TIMED ? BatchKind.TIMED : BatchKind.HALF,
+                kind % OWNED == TIMED ? BatchKind.TIMED : BatchKind.HALF,
                 dueMs,
                 body,
                 length,
@@ -67,7 +76,8 @@ public final class HeldValues {
                 heldMs,
                 maxBornMs,
                 traits(from, count),
-                hashes);
+                hashes,
+                owner);
     }
 
     private static List<BatchIndex.Entry> hashes(ByteSource from, int count) {

@@ -131,8 +131,11 @@ public final class RecordCodec {
             case RecordType.RESET_MEMBERS -> ModeCodec.readResetMembers(from);
             case RecordType.PUT_GROUP -> ModeCodec.readPutGroup(from);
             case RecordType.FORGET_MEMBERS -> ModeCodec.readForgetMembers(from);
-            case RecordType.RELEASE, RecordType.FORGET_HELD, RecordType.CARRY, RecordType.DROP_BODIES ->
-                HeldCodec.read(type, from);
+            case RecordType.RELEASE,
+                    RecordType.FORGET_HELD,
+                    RecordType.CARRY,
+                    RecordType.DROP_BODIES,
+                    RecordType.OWN_HELD -> HeldCodec.read(type, from);
             case RecordType.BEGIN_TRANSACTIONS,
                     RecordType.CHECK_TRANSACTIONS,
                     RecordType.END_TRANSACTIONS,

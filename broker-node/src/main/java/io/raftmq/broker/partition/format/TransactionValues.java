@@ -1,6 +1,8 @@
 package io.raftmq.broker.partition.format;
 
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.transaction.AppliedTransactions;
+import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.store.StateReader;
@@ -48,6 +50,9 @@ public final class TransactionValues {
                 .varint(transaction.checks())
                 .varint(transaction.nextCheckMs());
         TransactionCodec.schedule(transaction.schedule(), to);
+        if (!transaction.owner().equals(HeldAccess.NO_OWNER)) {
+            to.text(transaction.owner());
+        }
         return to.toArray();
     }
 
@@ -57,8 +62,9 @@ public final class TransactionValues {
         long storedAtMs = from.varint();
         int checks = from.varint(0, Integer.MAX_VALUE);
         long nextCheckMs = from.varint();
-        OpenTransaction transaction =
-                new OpenTransaction(id, group, storedAtMs, TransactionCodec.schedule(from), checks, nextCheckMs);
+        CheckSchedule schedule = TransactionCodec.schedule(from);
+        String owner = from.left() == 0 ? HeldAccess.NO_OWNER : from.text(HeldValues.MAX_OWNER_BYTES);
+        OpenTransaction transaction = new OpenTransaction(id, group, storedAtMs, schedule, checks, nextCheckMs, owner);
         from.end();
         return transaction;
     }

@@ -27,6 +27,7 @@ import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.store.StateReader;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tells messages' stories from a replica's applied state. */
@@ -42,9 +43,9 @@ public final class MessageStories {
     }
 
     /** The groups behind {@code after}, by name, that have a story with the message; readers of dead letters have none. */
-    public List<String> groupsAfter(String after, int most) {
+    public List<String> groupsAfter(String after, Predicate<String> visible, int most) {
         return applied.groups.names().stream()
-                .filter(name -> name.compareTo(after) > 0 && !DeadLetterNames.isReader(name))
+                .filter(name -> name.compareTo(after) > 0 && !DeadLetterNames.isReader(name) && visible.test(name))
                 .limit(most)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.query;
 
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.List;
@@ -25,7 +26,12 @@ public final class WaitingMessages {
      * @param max at most so many
      */
     public List<PendingTimer> timers(long fromDueMs, long fromHeldId, int max) {
-        return new TimerList(state.heldTables).from(fromDueMs, fromHeldId, max);
+        return timers(fromDueMs, fromHeldId, max, HeldAccess.ALL).timers();
+    }
+
+    /** The same, of the timers that {@code access} covers. */
+    public TimerPage timers(long fromDueMs, long fromHeldId, int max, HeldAccess access) {
+        return new TimerList(state.heldTables).from(fromDueMs, fromHeldId, max, access);
     }
 
     /** How many transactions wait for a decision. */

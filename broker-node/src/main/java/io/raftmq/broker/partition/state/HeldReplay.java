@@ -38,6 +38,8 @@ final class HeldReplay {
                     changes.timerEnded(new TimerEnd(taken.first(), taken.count(), -1, at.timeMs()));
                 }
             }
+        } else if (record instanceof HeldRecord.Own r) {
+            held.own(r.firstId(), r.user());
         } else if (record instanceof Carry r) {
             held.bodies().carried(r.body(), at.raftIndex(), at.position() + r.batchAt());
         } else if (record instanceof DropBodies r) {

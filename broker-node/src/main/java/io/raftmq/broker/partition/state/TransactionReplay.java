@@ -30,8 +30,8 @@ final class TransactionReplay {
 
     private static void begin(BeginTransactions record, PartitionState state, At at, Changes changes) {
         for (int i = 0; i < record.count(); i++) {
-            OpenTransaction begun =
-                    OpenTransaction.begun(record.firstId() + i, record.group(), at.timeMs(), record.schedule());
+            OpenTransaction begun = OpenTransaction.begun(
+                    record.firstId() + i, record.group(), at.timeMs(), record.schedule(), state.held.nextOwner());
             state.transactions.put(begun);
             changes.transactionPut(begun);
         }

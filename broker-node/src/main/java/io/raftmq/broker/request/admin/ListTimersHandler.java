@@ -1,9 +1,13 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.partition.model.held.HeldAccess;
+import io.raftmq.broker.partition.model.timer.DueTimer;
 import io.raftmq.broker.partition.query.PendingTimer;
+import io.raftmq.broker.partition.query.TimerPage;
 import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -29,15 +33,21 @@ final class ListTimersHandler implements ApiHandler {
         InvalidRequestException.require(
                 request.getFromDueMs() >= 0 && request.getFromHeldId() >= 0, "from must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
             partition.submitAfterReadBarrier(
-                    call, leader -> call.answer(answer(leader.machine().waiting(), request)));
+                    call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));
         }
     }
 
-    private static ListTimersResponse answer(WaitingMessages waiting, ListTimersRequest request) {
+    private static ListTimersResponse answer(WaitingMessages waiting, ListTimersRequest request, HeldAccess access) {
         ListTimersResponse.Builder answer = ListTimersResponse.newBuilder().setPending(waiting.pendingTimers());
-        for (PendingTimer timer : waiting.timers(request.getFromDueMs(), request.getFromHeldId(), request.getMax())) {
+        TimerPage page = waiting.timers(request.getFromDueMs(), request.getFromHeldId(), request.getMax(), access);
+        DueTimer next = page.next();
+        if (next != null) {
+            answer.setNextDueMs(next.dueMs()).setNextHeldId(next.first());
+        }
+        for (PendingTimer timer : page.timers()) {
             answer.addTimers(TimerInfo.newBuilder()
                     .setHeldId(timer.heldId())
                     .setDueMs(timer.dueMs())

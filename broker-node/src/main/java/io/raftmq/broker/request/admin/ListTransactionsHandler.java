@@ -1,9 +1,11 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -30,13 +32,15 @@ final class ListTransactionsHandler implements ApiHandler {
                 request.getMax() >= 1 && request.getMax() <= MOST,
                 "max must be from 1 to " + MOST + ", not " + request.getMax());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
             partition.submitAfterReadBarrier(
-                    call, leader -> call.answer(answer(leader.machine().waiting(), request)));
+                    call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));
         }
     }
 
-    private static ListTransactionsResponse answer(WaitingMessages waiting, ListTransactionsRequest request) {
+    private static ListTransactionsResponse answer(
+            WaitingMessages waiting, ListTransactionsRequest request, HeldAccess access) {
         ListTransactionsResponse.Builder answer =
                 ListTransactionsResponse.newBuilder().setOpen(waiting.openTransactions());
         int lookedAt = 0;
@@ -45,8 +49,9 @@ final class ListTransactionsHandler implements ApiHandler {
                 answer.setNextId(each.id());
                 break;
             }
-            if (request.getProducerGroup().isEmpty()
-                    || request.getProducerGroup().equals(each.group())) {
+            boolean wanted = request.getProducerGroup().isEmpty()
+                    || request.getProducerGroup().equals(each.group());
+            if (wanted && access.coversTransaction(each.owner(), each.group())) {
                 answer.addTransactions(info(each));
             }
         }

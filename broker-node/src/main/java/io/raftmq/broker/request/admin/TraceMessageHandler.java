@@ -4,6 +4,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.StoryCounters;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.story.TimerEnd;
 import io.raftmq.broker.partition.model.transaction.Decided;
@@ -12,6 +13,7 @@ import io.raftmq.broker.partition.query.GroupStory;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.LeaderContext;
@@ -53,9 +55,10 @@ final class TraceMessageHandler implements ApiHandler {
                 request.getMaxGroups() >= 1 && request.getMaxGroups() <= MOST_GROUPS,
                 "max_groups must be from 1 to " + MOST_GROUPS);
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
             counters.told();
-            partition.submitAfterReadBarrier(call, leader -> new Trace(call, request, leader).answer());
+            partition.submitAfterReadBarrier(call, leader -> new Trace(call, request, access, leader).answer());
         }
     }
 
@@ -63,15 +66,17 @@ final class TraceMessageHandler implements ApiHandler {
     private static final class Trace {
         private final Call call;
         private final TraceMessageRequest request;
+        private final HeldAccess access;
         private final LeaderContext leader;
         private final PartitionMachine machine;
         private final MessageStories stories;
         private final TraceMessageResponse.Builder answer =
                 TraceMessageResponse.newBuilder().setOffset(NOWHERE);
 
-        Trace(Call call, TraceMessageRequest request, LeaderContext leader) {
+        Trace(Call call, TraceMessageRequest request, HeldAccess access, LeaderContext leader) {
             this.call = call;
             this.request = request;
+            this.access = access;
             this.leader = leader;
             machine = leader.machine();
             stories = machine.stories();
@@ -113,7 +118,8 @@ final class TraceMessageHandler implements ApiHandler {
                                     : offset < machine.logStartOffset()
                                             ? TracedState.TRACED_NOT_RETAINED
                                             : TracedState.TRACED_NOT_STORED);
-            List<String> names = stories.groupsAfter(request.getAfterGroup(), request.getMaxGroups() + 1);
+            List<String> names =
+                    stories.groupsAfter(request.getAfterGroup(), access.groups(), request.getMaxGroups() + 1);
             for (String name : names.subList(0, Math.min(names.size(), request.getMaxGroups()))) {
                 GroupStory story = stories.of(name, offset);
                 if (story != null) {
@@ -153,7 +159,7 @@ final class TraceMessageHandler implements ApiHandler {
             TracedHold.Builder hold = TracedHold.newBuilder().setDueMs(held.dueMs());
             OpenTransaction open = stories.open(heldId);
             if (open != null) {
-                hold.setProducerGroup(open.group())
+                hold.setProducerGroup(access.coversTransaction(open.owner(), open.group()) ? open.group() : "")
                         .setChecks(open.checks())
                         .setNextCheckMs(open.nextCheckMs())
                         .setExpiresMs(open.expiresAtMs());

@@ -2,8 +2,10 @@ package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -25,12 +27,13 @@ final class CancelTimerHandler implements ApiHandler {
         CancelTimerRequest request = call.header(CancelTimerRequest.parser());
         InvalidRequestException.require(request.getHeldId() > 0, "held_id must be positive");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
+        HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
             partition.submit(
                     call,
                     leader -> leader.settle(
                             call,
-                            leader.leader().decideCancelTimer(request.getHeldId(), leader.nowMs()),
+                            leader.leader().decideCancelTimer(request.getHeldId(), access, leader.nowMs()),
                             this::answer));
         }
     }

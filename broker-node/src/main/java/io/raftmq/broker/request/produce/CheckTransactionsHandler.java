@@ -5,8 +5,10 @@ import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.HalfMessage;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.request.common.WaitingPoll;
 import io.raftmq.broker.request.common.Waits;
@@ -38,10 +40,11 @@ final class CheckTransactionsHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         CheckTransactionsRequest request = call.header(CheckTransactionsRequest.parser());
+        HeldAccess access = Callers.access(call, partitions.image());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
-            new CheckPoll(call, request, counters, deadline).submitTo(partition, request.getMaxWaitMs() > 0);
+            new CheckPoll(call, request, access, counters, deadline).submitTo(partition, request.getMaxWaitMs() > 0);
         }
     }
 
@@ -51,17 +54,24 @@ final class CheckTransactionsHandler implements ApiHandler {
         private static final String FATE = "transactions of ";
 
         private final CheckTransactionsRequest request;
+        private final HeldAccess access;
         private final TransactionCounters counters;
 
-        CheckPoll(Call call, CheckTransactionsRequest request, TransactionCounters counters, long deadlineNanos) {
+        CheckPoll(
+                Call call,
+                CheckTransactionsRequest request,
+                HeldAccess access,
+                TransactionCounters counters,
+                long deadlineNanos) {
             super(call, deadlineNanos);
             this.request = request;
+            this.access = access;
             this.counters = counters;
         }
 
         @Override
         public @Nullable String sharesFate() {
-            return FATE + request.getProducerGroup();
+            return FATE + access.user() + " in " + request.getProducerGroup();
         }
 
         @Override
@@ -70,7 +80,7 @@ final class CheckTransactionsHandler implements ApiHandler {
                 call().abandon(); // nobody is there to be asked
                 return Attempt.ANSWERED;
             }
-            Decision<List<HalfMessage>> decision = leader.leader().decideCheck(request, leader.nowMs());
+            Decision<List<HalfMessage>> decision = leader.leader().decideCheck(request, access, leader.nowMs());
             if (decision instanceof Decision.Refused<List<HalfMessage>> refused) {
                 leader.refuse(call(), refused);
                 return Attempt.ANSWERED;
@@ -80,7 +90,7 @@ final class CheckTransactionsHandler implements ApiHandler {
                 return Attempt.ANSWERED;
             }
             if (!last) {
-                return waitUntil(leader.leader().nextCheckAt(request.getProducerGroup(), leader.nowMs()));
+                return waitUntil(leader.leader().nextCheckAt(request.getProducerGroup(), access, leader.nowMs()));
             }
             call().answer(CheckTransactionsResponse.getDefaultInstance());
             return Attempt.ANSWERED;

@@ -2,7 +2,9 @@ package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.TransactionCounters;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
@@ -21,16 +23,18 @@ final class EndTransactionHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         EndTransactionRequest request = call.header(EndTransactionRequest.parser());
+        HeldAccess access = Callers.access(call, partitions.image());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submit(
                     call,
-                    leader -> leader.settle(call, leader.leader().decideEnd(request, leader.nowMs()), results -> {
-                        counters.ended(request, results);
-                        return EndTransactionResponse.newBuilder()
-                                .addAllResults(results)
-                                .build();
-                    }));
+                    leader ->
+                            leader.settle(call, leader.leader().decideEnd(request, access, leader.nowMs()), results -> {
+                                counters.ended(request, results);
+                                return EndTransactionResponse.newBuilder()
+                                        .addAllResults(results)
+                                        .build();
+                            }));
         }
     }
 }

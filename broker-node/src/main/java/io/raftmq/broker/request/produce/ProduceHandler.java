@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.LeaderContext;
@@ -75,9 +76,10 @@ final class ProduceHandler implements ApiHandler {
         long window = config(request.getTopicUid())
                 .map(TopicConfig::dedupeWindowMs)
                 .orElse(TopicConfig.DEFAULT_DEDUPE_WINDOW_MS);
+        String owner = Callers.owner(call, partitions.image());
         partition.submit(
                 call,
-                leader -> leader.settle(call, decide(leader, request, batch, window), produced -> {
+                leader -> leader.settle(call, decide(leader, request, batch, window, owner), produced -> {
                     count(produced, count, bytes);
                     counters.sends().add(monotonicNanos.getAsLong() - arrived);
                     if (request.hasTransaction() && !produced.duplicate()) {
@@ -114,10 +116,14 @@ final class ProduceHandler implements ApiHandler {
     }
 
     private static Decision<Produced> decide(
-            LeaderContext leader, ProduceRequest request, CheckedBatch batch, long dedupeWindowMs) {
-        return request.hasTransaction()
-                ? leader.leader().decideHalf(batch, request.getTransaction(), dedupeWindowMs, leader.nowMs())
-                : leader.leader().decideProduce(batch, dedupeWindowMs, leader.nowMs());
+            LeaderContext leader, ProduceRequest request, CheckedBatch batch, long dedupeWindowMs, String owner) {
+        return leader.leader()
+                .decideSend(
+                        batch,
+                        request.hasTransaction() ? request.getTransaction() : null,
+                        dedupeWindowMs,
+                        owner,
+                        leader.nowMs());
     }
 
     private int maxMessageBytes(long topicUid) {

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.TestPartition;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
@@ -52,6 +53,7 @@ class HeldKeysTest {
                         .setProducerGroup(PRODUCERS)
                         .addEnds(end)
                         .build(),
+                HeldAccess.ALL,
                 p.now);
     }
 
@@ -72,7 +74,8 @@ class HeldKeysTest {
         p.now += 10;
         assertThat(p.committed(sending("a"))).isEqualTo(repeatOf(id, stored));
         assertThat(p.committed(timing(p.now + 1, "a"))).isEqualTo(repeatOf(id, stored));
-        assertThat(p.committed(p.leader.decideCancelTimer(id, p.now))).isEqualTo(Cancelled.NOW);
+        assertThat(p.committed(p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOW);
         assertThat(p.machine.dedupeKeys()).isZero();
         assertThat(p.committed(sending("a")).baseOffset()).isZero();
     }
@@ -90,7 +93,8 @@ class HeldKeysTest {
                         .isNone())
                 .isTrue();
         assertThat(p.committed(sending("a"))).isEqualTo(repeatOf(id, stored));
-        assertThat(p.committed(p.leader.decideCancelTimer(id, p.now))).isEqualTo(Cancelled.NOT);
+        assertThat(p.committed(p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOT);
         p.now = stored + WINDOW;
         assertThat(p.committed(sending("a")).baseOffset()).isEqualTo(1);
     }
@@ -100,7 +104,8 @@ class HeldKeysTest {
         long id = p.committed(timing(p.now + 2 * WINDOW, "a")).heldId();
         p.now += WINDOW;
         assertThat(p.committed(sending("a")).baseOffset()).isZero();
-        assertThat(p.committed(p.leader.decideCancelTimer(id, p.now))).isEqualTo(Cancelled.NOW);
+        assertThat(p.committed(p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now)))
+                .isEqualTo(Cancelled.NOW);
         assertThat(p.committed(sending("a")).duplicate()).isTrue();
     }
 
@@ -143,7 +148,7 @@ class HeldKeysTest {
             p = new TestPartition(full);
             long id = p.committed(half ? beginning("a") : timing(p.now + 5_000, "a"))
                     .heldId();
-            Decision<?> letGo = half ? ending(id, false) : p.leader.decideCancelTimer(id, p.now);
+            Decision<?> letGo = half ? ending(id, false) : p.leader.decideCancelTimer(id, HeldAccess.ALL, p.now);
             p.waiting(letGo);
             assertThat(p.commit(p.poll().get(0).payload(), p.term)).isTrue();
             p.leaderChange();
@@ -275,7 +280,7 @@ class HeldKeysTest {
                     .findFirst()
                     .orElse(null);
             if (id != null) {
-                Decision<Cancelled> decision = t.p.leader.decideCancelTimer(id, t.p.now);
+                Decision<Cancelled> decision = t.p.leader.decideCancelTimer(id, HeldAccess.ALL, t.p.now);
                 assertThat(t.p.waiting(decision).answer()).as(where).isEqualTo(Cancelled.NOW);
                 free(timers.remove(id), id);
             }

@@ -60,6 +60,7 @@ public final class RecordSamples {
             new PartitionRecord.Fail(3, DeadReason.TIMED_OUT, "", 0, RANGES),
             new HeldRecord.Release(HELD),
             new HeldRecord.Forget(HELD),
+            new HeldRecord.Own("shop", 17),
             // The batch begins behind the two numbers that name the body.
             new HeldRecord.Carry(BODY, 3, BATCH.bytes().remaining()),
             new HeldRecord.DropBodies(List.of(BODY, new BodyId(1L << 40, 0))),

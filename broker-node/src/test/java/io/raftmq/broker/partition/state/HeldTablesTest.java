@@ -50,7 +50,7 @@ class HeldTablesTest {
     void theLastMessageOfTheLongestRunIsFound() {
         int most = BatchHeader.MAX_HELD_COUNT;
         HeldRun run = new HeldRun(
-                7, most, BatchKind.HALF, 0, new BodyId(1, 0), 100, most, 0, 0, 0, BatchTraits.NONE, List.of());
+                7, most, BatchKind.HALF, 0, new BodyId(1, 0), 100, most, 0, 0, 0, BatchTraits.NONE, List.of(), "shop");
         tables.put(run);
         assertThat(tables.runOf(run.end() - 1)).isEqualTo(run);
         assertThat(tables.runOf(run.end())).isNull();

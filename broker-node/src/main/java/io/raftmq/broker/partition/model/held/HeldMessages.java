@@ -16,6 +16,9 @@ public final class HeldMessages {
     private final HeldStore store;
     private final HeldTotals totals;
     private final Bodies bodies;
+    // Handed from one record to the next within an entry, and therefore not stored.
+    private String nextOwner = HeldAccess.NO_OWNER;
+    private long nextOwnedId;
 
     public HeldMessages(HeldStore store, HeldTotals totals) {
         this.store = store;
@@ -31,6 +34,17 @@ public final class HeldMessages {
         return bodies;
     }
 
+    /** Names the owner of the batch that is held next, whose first message is {@code firstId}. */
+    public void own(long firstId, String user) {
+        nextOwnedId = firstId;
+        nextOwner = user;
+    }
+
+    /** The owner of the batch that is held next. */
+    public String nextOwner() {
+        return nextOwnedId == totals.nextId() ? nextOwner : HeldAccess.NO_OWNER;
+    }
+
     /**
      * Holds all messages of a batch, and pins it once for each.
      *
@@ -41,6 +55,7 @@ public final class HeldMessages {
      */
     public long hold(BatchHeader batch, BatchTraits traits, BatchIndex index, BodyId body, int length, long timeMs) {
         long first = totals.nextId();
+        String owner = nextOwner();
         bodies.pin(body, length, batch.count());
         Deque<BatchIndex.Entry> hashes = new ArrayDeque<>(index.hashes());
         int slot = 0;
@@ -59,7 +74,8 @@ public final class HeldMessages {
                     timeMs,
                     batch.maxBornMs(),
                     delivered(traits, slot, count),
-                    next(hashes, slot, count));
+                    next(hashes, slot, count),
+                    owner);
             store.put(run);
             totals.held(run);
             slot += count;

@@ -20,6 +20,7 @@ import java.util.List;
  * @param maxBornMs the greatest born time of the batch
  * @param traits their traits but for the time of delivery, or none
  * @param hashes by what they are found; slots are counted from the first of these messages
+ * @param owner the user who sent them, or {@link HeldAccess#NO_OWNER}
  */
 public record HeldRun(
         long first,
@@ -33,7 +34,9 @@ public record HeldRun(
         long heldMs,
         long maxBornMs,
         BatchTraits traits,
-        List<BatchIndex.Entry> hashes) {
+        List<BatchIndex.Entry> hashes,
+        String owner) {
+
     public HeldRun {
         hashes = List.copyOf(hashes);
     }
@@ -63,7 +66,8 @@ public record HeldRun(
                 heldMs,
                 maxBornMs,
                 traits.slice(skipped, many),
-                part(hashes, skipped, many));
+                part(hashes, skipped, many),
+                owner);
     }
 
     /** The hashes of {@code many} messages from a slot on, counted from there. */

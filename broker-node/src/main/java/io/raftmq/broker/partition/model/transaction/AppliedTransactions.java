@@ -7,8 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The transactions as applied: the open ones in memory, decisions where {@link Memory} finds them. */
@@ -26,7 +29,7 @@ public final class AppliedTransactions implements Transactions {
 
     private final Memory memory;
     private final TreeMap<Long, OpenTransaction> byId = new TreeMap<>();
-    private final Map<String, TreeSet<OpenTransaction>> byGroup = new HashMap<>();
+    private final Map<String, Map<String, TreeSet<OpenTransaction>>> byGroupAndOwner = new HashMap<>();
     private final TreeSet<OpenTransaction> byExpiry = new TreeSet<>(BY_EXPIRY);
     private long forgottenBelow;
 
@@ -56,19 +59,20 @@ public final class AppliedTransactions implements Transactions {
     }
 
     @Override
-    public List<OpenTransaction> due(String group, long nowMs, int most) {
+    public List<OpenTransaction> due(String group, Predicate<String> owners, long nowMs, int most) {
         List<OpenTransaction> due = new ArrayList<>();
-        TreeSet<OpenTransaction> ofGroup = byGroup.get(group);
-        if (ofGroup == null) {
-            return due;
-        }
-        for (OpenTransaction each : ofGroup) {
-            if (each.nextCheckMs() > nowMs || due.size() >= most) {
-                break;
-            }
-            due.add(each);
-        }
-        return due;
+        queues(group, owners)
+                .forEach(queue -> queue.stream()
+                        .takeWhile(each -> each.nextCheckMs() <= nowMs)
+                        .limit(most)
+                        .forEach(due::add));
+        return due.stream().sorted(BY_CHECK).limit(most).toList();
+    }
+
+    private Stream<TreeSet<OpenTransaction>> queues(String group, Predicate<String> owners) {
+        return byGroupAndOwner.getOrDefault(group, Map.of()).entrySet().stream()
+                .filter(entry -> owners.test(entry.getKey()))
+                .map(Map.Entry::getValue);
     }
 
     @Override
@@ -87,7 +91,9 @@ public final class AppliedTransactions implements Transactions {
     public void put(OpenTransaction transaction) {
         remove(transaction.id());
         byId.put(transaction.id(), transaction);
-        byGroup.computeIfAbsent(transaction.group(), group -> new TreeSet<>(BY_CHECK))
+        byGroupAndOwner
+                .computeIfAbsent(transaction.group(), group -> new HashMap<>())
+                .computeIfAbsent(transaction.owner(), owner -> new TreeSet<>(BY_CHECK))
                 .add(transaction);
         byExpiry.add(transaction);
     }
@@ -104,9 +110,11 @@ public final class AppliedTransactions implements Transactions {
     }
 
     /** When the next question to {@code group} is due; Long.MAX_VALUE if it has no open transaction. */
-    public long nextCheckAt(String group) {
-        TreeSet<OpenTransaction> all = byGroup.get(group);
-        return all == null ? Long.MAX_VALUE : all.first().nextCheckMs();
+    public long nextCheckAt(String group, Predicate<String> owners) {
+        return queues(group, owners)
+                .mapToLong(queue -> queue.first().nextCheckMs())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** When the next one is rolled back by force; Long.MAX_VALUE if none is open. */
@@ -126,12 +134,14 @@ public final class AppliedTransactions implements Transactions {
             return;
         }
         byExpiry.remove(before);
-        TreeSet<OpenTransaction> ofGroup = byGroup.get(before.group());
-        if (ofGroup != null) {
-            ofGroup.remove(before);
-            if (ofGroup.isEmpty()) {
-                byGroup.remove(before.group());
-            }
+        Map<String, TreeSet<OpenTransaction>> ofGroup = Objects.requireNonNull(byGroupAndOwner.get(before.group()));
+        TreeSet<OpenTransaction> ofOwner = Objects.requireNonNull(ofGroup.get(before.owner()));
+        ofOwner.remove(before);
+        if (ofOwner.isEmpty()) {
+            ofGroup.remove(before.owner());
+        }
+        if (ofGroup.isEmpty()) {
+            byGroupAndOwner.remove(before.group());
         }
     }
 }

@@ -8,14 +8,15 @@ package io.raftmq.broker.partition.model.transaction;
  * @param storedAtMs group time at which its message was stored
  * @param checks how often its producers were asked; an answer names the question, and only the last one counts
  * @param nextCheckMs group time of the next question
+ * @param owner the user who sent its message; empty if that was not recorded
  */
 public record OpenTransaction(
-        long id, String group, long storedAtMs, CheckSchedule schedule, int checks, long nextCheckMs)
+        long id, String group, long storedAtMs, CheckSchedule schedule, int checks, long nextCheckMs, String owner)
         implements Standing {
 
     /** One whose message is stored now. */
-    public static OpenTransaction begun(long id, String group, long nowMs, CheckSchedule schedule) {
-        return new OpenTransaction(id, group, nowMs, schedule, 0, nowMs + schedule.firstMs());
+    public static OpenTransaction begun(long id, String group, long nowMs, CheckSchedule schedule, String owner) {
+        return new OpenTransaction(id, group, nowMs, schedule, 0, nowMs + schedule.firstMs(), owner);
     }
 
     /** Group time of the forced rollback. */
@@ -26,6 +27,6 @@ public record OpenTransaction(
     /** This one, asked about now once more. */
     public OpenTransaction checkedAt(long nowMs) {
         int asked = checks == Integer.MAX_VALUE ? checks : checks + 1;
-        return new OpenTransaction(id, group, storedAtMs, schedule, asked, nowMs + schedule.pauseAfter(asked));
+        return new OpenTransaction(id, group, storedAtMs, schedule, asked, nowMs + schedule.pauseAfter(asked), owner);
     }
 }

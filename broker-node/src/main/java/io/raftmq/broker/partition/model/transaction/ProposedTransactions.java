@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.inflight.PendingWrites;
 import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The transactions as they will be once everything proposed is applied: what proposed entries touched, over the applied ones. */
@@ -59,8 +60,8 @@ public final class ProposedTransactions implements Transactions {
 
     /** Of those that no entry in flight touches: what was begun or asked about just now is not due. */
     @Override
-    public List<OpenTransaction> due(String group, long nowMs, int most) {
-        return untouched(applied.due(group, nowMs, most + touched.size()), most);
+    public List<OpenTransaction> due(String group, Predicate<String> owners, long nowMs, int most) {
+        return untouched(applied.due(group, owners, nowMs, most + touched.size()), most);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.model.transaction;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The transactions of a partition: all that are open, and what is remembered of those that are not. */
@@ -20,7 +21,7 @@ public interface Transactions {
     int size();
 
     /** At most {@code most} of a producer group that are due to be asked about, the longest due first. */
-    List<OpenTransaction> due(String group, long nowMs, int most);
+    List<OpenTransaction> due(String group, Predicate<String> owners, long nowMs, int most);
 
     /** At most {@code most} whose time is over, the longest over first. */
     List<OpenTransaction> expired(long nowMs, int most);

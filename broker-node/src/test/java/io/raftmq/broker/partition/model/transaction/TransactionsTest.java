@@ -17,7 +17,7 @@ class TransactionsTest {
 
     @Test
     void pausesDoubleUpToTheirBound() {
-        OpenTransaction transaction = OpenTransaction.begun(7, "g", 10_000, SCHEDULE);
+        OpenTransaction transaction = OpenTransaction.begun(7, "g", 10_000, SCHEDULE, "");
         assertThat(transaction.nextCheckMs()).isEqualTo(10_100);
         assertThat(transaction.expiresAtMs()).isEqualTo(15_000);
         List<Long> pauses = new ArrayList<>();
@@ -32,7 +32,7 @@ class TransactionsTest {
 
     @Test
     void theLongestPauseHoldsHoweverOftenOneWasAsked() {
-        OpenTransaction transaction = OpenTransaction.begun(7, "g", 0, CheckSchedule.DEFAULT);
+        OpenTransaction transaction = OpenTransaction.begun(7, "g", 0, CheckSchedule.DEFAULT, "");
         for (int i = 0; i < 200; i++) {
             transaction = transaction.checkedAt(i);
         }
@@ -103,7 +103,8 @@ class TransactionsTest {
     private static void change(Random random, long id, long time, Transactions to, Model model) {
         OpenTransaction open = model.open.get(id);
         if (open == null && !model.decided.containsKey(id)) {
-            OpenTransaction begun = OpenTransaction.begun(id, random.nextBoolean() ? "g" : "h", time, SCHEDULE);
+            OpenTransaction begun =
+                    OpenTransaction.begun(id, random.nextBoolean() ? "g" : "h", time, SCHEDULE, "user" + id % 3);
             to.put(begun);
             model.open.put(id, begun);
         } else if (open != null && random.nextBoolean()) {
@@ -135,7 +136,9 @@ class TransactionsTest {
 
     private static void check(long seed, long time, long nextId, AppliedTransactions applied, Model model) {
         assertThat(applied.size()).as("seed %d", seed).isEqualTo(model.open.size());
-        assertThat(applied.due("g", time, 1_000)).as("seed %d", seed).isEqualTo(model.due("g", time));
+        assertThat(applied.due("g", owner -> true, time, 1_000))
+                .as("seed %d", seed)
+                .isEqualTo(model.due("g", time));
         assertThat(applied.expired(time, 1_000)).as("seed %d", seed).isEqualTo(model.expired(time));
         assertThat(applied.openFrom(nextId / 2))
                 .as("seed %d", seed)
@@ -145,6 +148,6 @@ class TransactionsTest {
                 .mapToLong(OpenTransaction::nextCheckMs)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        assertThat(applied.nextCheckAt("h")).as("seed %d", seed).isEqualTo(next);
+        assertThat(applied.nextCheckAt("h", owner -> true)).as("seed %d", seed).isEqualTo(next);
     }
 }
