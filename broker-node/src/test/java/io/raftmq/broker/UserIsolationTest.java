@@ -217,6 +217,7 @@ class UserIsolationTest {
         return TransactionProducerOptions.builder("checkout")
                 .topic("orders")
                 .firstCheck(Duration.ofMillis(100))
+                .checkInterval(Duration.ofMillis(100))
                 .maxCheckInterval(Duration.ofMillis(100))
                 .build();
     }
