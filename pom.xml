@@ -540,6 +540,7 @@
                   <planted.all>true</planted.all>
                   <fuzz.percent>100</fuzz.percent>
                   <raft.sim.histories>1000</raft.sim.histories>
+                  <waiting.retries>1000000</waiting.retries>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -117,7 +118,7 @@ class ErasureTest {
                 peer -> null,
                 store::medianClockMillis,
                 System::nanoTime,
-                group -> GroupSettings.DEFAULT);
+                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
         MetadataForwarder gateway = new MetadataForwarder(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
         host = closing.add(new PartitionHost(

@@ -1,5 +1,6 @@
 package io.raftmq.broker.admin;
 
+import java.util.function.ToLongFunction;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -241,9 +242,9 @@ final class NodeMetrics implements AutoCloseable {
     }
 
     /** Over all groups of the partitions led here, as of the scrape before. */
-    private static double lanes(NodeView node, ToIntFunction<LaneCounts> of) {
+    private static double lanes(NodeView node, ToLongFunction<LaneCounts> of) {
         return node.partitions().all().stream()
-                .mapToInt(partition -> of.applyAsInt(partition.laneCounts()))
+                .mapToLong(partition -> of.applyAsLong(partition.laneCounts()))
                 .sum();
     }
 

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.function.IntSupplier;
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
 import io.raftmq.broker.partition.decide.ProposedEntry;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionMachine {
     private final PartitionLimits limits;
     private final Function<String, GroupSettings> settings;
-    private final Deque<ProposedEntry> settled = new ArrayDeque<>();
+    private final IntSupplier featureLevel;
+private final Deque<ProposedEntry> settled = new ArrayDeque<>();
     private @Nullable LoadedState loaded;
     private @Nullable PartitionLeader leader;
     private long lastTerm;
@@ -57,12 +60,19 @@ public final class PartitionMachine {
         this(limits, group -> GroupSettings.DEFAULT);
     }
 
+    /** A machine in a cluster at the highest feature level. */
+    public PartitionMachine(PartitionLimits limits, Function<String, GroupSettings> settings) {
+        this(limits, settings, () -> FeatureLevel.SUPPORTED);
+    }
+
     /**
      * A machine that remembers nothing yet; {@link #load} comes next.
      *
      * @param settings of a consumer group as they are now; asked by the leader only, replay needs none
+     * @param featureLevel the cluster's; also asked by the leader only
      */
-    public PartitionMachine(PartitionLimits limits, Function<String, GroupSettings> settings) {
+    public PartitionMachine(PartitionLimits limits, Function<String, GroupSettings> settings, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.limits = limits;
         this.settings = settings;
     }
@@ -152,7 +162,7 @@ public final class PartitionMachine {
         lastTerm = term;
         LoadedState over = loaded();
         Pipeline pipeline = new Pipeline(term, leases, limits, over.state, settled::add);
-        leader = new PartitionLeader(pipeline, over.state, over.queue, over.reader, over.checkpoints, settings);
+        leader = new PartitionLeader(pipeline, over.state, over.queue, over.reader, over.checkpoints, settings, featureLevel);
         return leader;
     }
 

@@ -57,7 +57,7 @@ final class PartitionReplica {
         loop = services.loops().next();
         mailbox = new Mailbox(loop, services.monotonicNanos(), this::afterRound);
         alarm = new Alarm(loop, services.monotonicNanos(), () -> mailbox.submit(this::tryPolls));
-        machine = new PartitionMachine(services.partitionLimits(), services.groupSettings());
+        machine = new PartitionMachine(services.partitionLimits(), services.groupSettings(), services.featureLevel());
         polls = new ParkedPolls(services.limits().parkedPolls());
     }
 

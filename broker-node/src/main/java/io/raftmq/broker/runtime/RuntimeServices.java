@@ -1,5 +1,6 @@
 package io.raftmq.broker.runtime;
 
+import java.util.function.IntSupplier;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     what lies between them and is nearest to the time given
  * @param monotonicNanos a clock that only goes forward, ns
  * @param groupSettings of a consumer group, by name, as the newest metadata here says
+ * @param featureLevel the cluster's, as the newest metadata here says
  */
 public record RuntimeServices(
         BrokerConfig.Limits limits,
@@ -36,4 +38,4 @@ public record RuntimeServices(
         Function<PeerAddress, @Nullable LeaderHint> endpoints,
         ToLongBiFunction<Set<PeerAddress>, Long> votersTimeMs,
         LongSupplier monotonicNanos,
-        Function<String, GroupSettings> groupSettings) {}
+        Function<String, GroupSettings> groupSettings, IntSupplier featureLevel) {}

@@ -1,5 +1,6 @@
 package io.raftmq.broker.host;
 
+import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
@@ -62,7 +63,7 @@ class DeletedGroupsTest {
                 peer -> null,
                 (voters, near) -> System.currentTimeMillis(),
                 System::nanoTime,
-                group -> GroupSettings.DEFAULT);
+                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

@@ -52,7 +52,10 @@ class DeadLetterModelTest {
     private static final int ATTEMPTS = 3;
     private static final String GROUP = TestPartition.GROUP;
 
-    private record Entry(long term, ByteBuffer payload) {}
+    /** For odd seeds: so small that retries are spilled all the time. */
+private static final PartitionLimits SPILLING = new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 10, 12, 100_000);
+
+private record Entry(long term, ByteBuffer payload) {}
 
     private final TestPartition p = new TestPartition();
     private final List<Entry> log = new ArrayList<>();
@@ -64,7 +67,8 @@ class DeadLetterModelTest {
     private final Map<Long, Integer> deliveries = new HashMap<>();
 
     private Random random = new Random();
-    private int leaderChanges;
+    private PartitionLimits limits = PartitionLimits.DEFAULT;
+private int leaderChanges;
     private int deaths;
     private int resent;
     private int carried;
@@ -98,7 +102,11 @@ class DeadLetterModelTest {
                 900_000,
                 GroupSettings.FOR_EVER,
                 GroupSettings.DEFAULT.expiredTo());
-        for (int step = 0; step < STEPS; step++) {
+        if (seed % 2 != 0) {
+limits = SPILLING;
+changeLeader(true);
+}
+for (int step = 0; step < STEPS; step++) {
             act(random.nextInt(1_000));
         }
         commit(Integer.MAX_VALUE);
@@ -331,7 +339,7 @@ class DeadLetterModelTest {
         if (restart) {
             p.machine.stopLeading();
             p.machine.tellSettled();
-            p.machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> p.settings);
+            p.machine = new PartitionMachine(limits, group -> p.settings);
             p.machine.load(p.state);
             p.leader = p.machine.startLeading(++p.term);
         } else {
@@ -424,5 +432,9 @@ class DeadLetterModelTest {
             batch.commit();
         }
         assertThat(state.dump()).isEqualTo(p.state.dump());
+UnspilledReplica unspilled = new UnspilledReplica();
+log.forEach(entry -> unspilled.replay(entry.term(), entry.payload()));
+unspilled.compare(group());
+assertThat(unspilled.spills > 0).isEqualTo(limits == SPILLING);
     }
 }

@@ -64,7 +64,8 @@ final class ModelCluster {
     private final List<Replica> replicas = List.of(new Replica(), new Replica());
     private final Deque<ProposedEntry> failures = new ArrayDeque<>();
     private final List<StoredBatch> stored = new ArrayList<>();
-    private int committed;
+    private final UnspilledReplica unspilled = new UnspilledReplica();
+private int committed;
     private int leading;
     private PartitionLeader leader;
     private long term = 1;
@@ -94,7 +95,11 @@ final class ModelCluster {
         return stored;
     }
 
-    long entries() {
+    int spills() {
+return unspilled.spills;
+}
+
+long entries() {
         return committed;
     }
 
@@ -199,7 +204,11 @@ final class ModelCluster {
         assertThat(view.head.logStart()).isEqualTo(kept.head.logStart());
         assertThat(view.producers.size()).as("the stored producers").isEqualTo(kept.producers.size());
         assertThat(view.groups.size()).isEqualTo(kept.groups.size());
-        for (String name : kept.groups.names()) {
+        while (unspilled.entries < committed) {
+Entry entry = log.get(unspilled.entries);
+unspilled.replay(entry.term(), entry.payload());
+}
+for (String name : kept.groups.names()) {
             ConsumerGroup ahead = view.groups.find(name, view.head.logStart());
             ConsumerGroup stored = kept.groups.find(name, 0);
             assertThat(ahead).isNotNull();
@@ -210,6 +219,7 @@ final class ModelCluster {
             assertThat(ahead.outstanding().within(0, Long.MAX_VALUE))
                     .as("the stored deliveries")
                     .isEqualTo(stored.outstanding().within(0, Long.MAX_VALUE));
+unspilled.compare(ahead);
         }
     }
 

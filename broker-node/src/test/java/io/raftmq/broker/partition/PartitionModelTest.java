@@ -74,13 +74,14 @@ class PartitionModelTest {
         String summary = "seed " + seed + ": " + cluster.entries() + " entries, "
                 + cluster.stored().size() + " batches, " + producers.acked() + " answered, " + producers.repeats
                 + " repeats, " + cluster.refusals + " refused, " + cluster.voidEntries + " void, "
-                + cluster.lostEntries + " lost, acks "
+                + cluster.lostEntries + " lost, " + cluster.spills() + " spills, acks "
                 + groups.stream().mapToInt(group -> group.acks).sum() + ", redelivered "
                 + groups.stream().mapToInt(group -> group.redelivered).sum() + ", fenced off "
                 + groups.stream().mapToInt(group -> group.fencedOff).sum();
         System.out.println(summary);
         assertThat(producers.acked()).as(summary).isGreaterThan(100);
         assertThat(cluster.refusals).as(summary).isPositive();
+assertThat(cluster.spills()).as(summary).isPositive();
         assertThat(producers.repeats).as(summary).isPositive();
     }
 }

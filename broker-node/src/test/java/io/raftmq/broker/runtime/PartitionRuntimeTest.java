@@ -1,5 +1,6 @@
 package io.raftmq.broker.runtime;
 
+import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.WireProbe;
@@ -77,7 +78,7 @@ class PartitionRuntimeTest {
                 peer -> null,
                 (voters, near) -> voters.equals(Set.of(FakeGroup.SELF)) ? votersTimeMs : 0,
                 () -> stoppedNanos == 0 ? System.nanoTime() : stoppedNanos,
-                group -> GroupSettings.DEFAULT);
+                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

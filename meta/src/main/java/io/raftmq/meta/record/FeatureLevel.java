@@ -7,7 +7,7 @@ package io.raftmq.meta.record;
  * <ul>
  *   <li>1: the first
  *   <li>2: users
- *   <li>3: checks of replica integrity
+ *   <li>3: checks of replica integrity; waiting retries outside memory
  * </ul>
  */
 public final class FeatureLevel {
@@ -19,6 +19,9 @@ public final class FeatureLevel {
     public static final int INTEGRITY = 3;
     /** From here on timed and half messages record the user who sent them. */
     public static final int OWNERS = 3;
+
+    /** From here on waiting retries are spilled to the stored state. */
+    public static final int SPILLED_RETRIES = 3;
 
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;

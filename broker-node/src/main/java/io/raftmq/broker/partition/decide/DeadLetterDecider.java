@@ -142,11 +142,11 @@ public final class DeadLetterDecider {
             return pipeline.afterAll(0);
         }
         if (resend
-                && group.outstanding().messages() + found.size()
+                && group.outstanding().residentMessages() + found.size()
                         > pipeline.limits().maxOutstandingMessages()) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
-                    "group " + name + " has " + group.outstanding().messages()
+                    "group " + name + " has " + group.outstanding().residentMessages()
                             + " messages outstanding; ack some before resending dead letters",
                     1_000);
         }

@@ -29,9 +29,8 @@ final class DuePlan {
         this.budget = budget;
     }
 
-    /** Takes what is due in {@code group}. */
-    void take(ConsumerGroup group) {
-        for (Run run : group.outstanding().due(delivery.timeMs(), budget.messagesLeft())) {
+    /** Takes these due runs of {@code group}. */
+void take(ConsumerGroup group, List<Run> due) { for (Run run : due) {
             if (run.lane() == 0) {
                 take(group, run.first(), run.end(), again);
             } else if (group.lanes().head(run.lane()) == run.first()) {

@@ -39,17 +39,18 @@ final class FailureDecider {
 
     private final Pipeline pipeline;
     private final DeadLetterDecider deadLetters;
+private final SpillDecider spills;
     private final Function<String, GroupSettings> settings;
     private final RetryCounts counts;
     private final Suspects suspects = new Suspects();
 
     FailureDecider(
             Pipeline pipeline,
-            DeadLetterDecider deadLetters,
-            Function<String, GroupSettings> settings,
+            DeadLetterDecider deadLetters, SpillDecider spills, Function<String, GroupSettings> settings,
             RetryCounts counts) {
         this.pipeline = pipeline;
         this.deadLetters = deadLetters;
+this.spills = spills;
         this.settings = settings;
         this.counts = counts;
     }
@@ -73,6 +74,7 @@ final class FailureDecider {
         parts.forEach(part -> counts.failed += part.count());
         suspects.clear(group.number(), parts);
         settle(group, parts, failure, time, (int) Math.max(0, nowMs - time));
+spills.spill(group, time);
     }
 
     /**
@@ -86,14 +88,18 @@ final class FailureDecider {
         if (!overdue.isEmpty()) {
             timedOut(group, overdue, time);
         }
-        // Without an attempt left and yet at rest: the limit was lowered, or too many failed at once.
-        List<Run> exhausted = group.outstanding().due(time, MOST_AT_ONCE).stream()
+        spills.spill(group, time);
+        Burial burial = new Burial(group);
+        exhausted(group, time).forEach(burial::take);
+        deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
+        return !group.outstanding().overdue(time, 1).isEmpty() || (!burial.dead.isEmpty() && !exhausted(group, time).isEmpty());
+    }
+
+    /** Runs that are due next and have no attempt left: the limit was lowered, or too many failed at once. */
+    private List<Run> exhausted(ConsumerGroup group, long time) {
+        return spills.due(group, time, MOST_AT_ONCE).stream()
                 .filter(run -> isExhausted(group, run))
                 .toList();
-        Burial burial = new Burial(group);
-        exhausted.forEach(burial::take);
-        deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
-        return !group.outstanding().overdue(time, 1).isEmpty() || (!burial.dead.isEmpty() && !burial.left.isEmpty());
     }
 
     /** Leases ran out; their terms say what that means. */

@@ -170,7 +170,7 @@ final class LeaseDecider {
         for (OffsetRange lost : claim.lost()) {
             if (lost.end() - group.cursor()
                     > pipeline.limits().maxOutstandingMessages()
-                            - (long) group.outstanding().messages()) {
+                            - (long) group.outstanding().residentMessages()) {
                 foreign = true; // no leader leases so far ahead, and all that is skipped has to be looked at
             } else if (filtered && lost.end() > group.cursor()) {
                 foreign = true; // what lies before it was not looked at, so it comes again
@@ -205,6 +205,9 @@ final class LeaseDecider {
         long end = queue == null ? 0 : queue.end();
         if (group.cursor() == ConsumerGroup.NOT_STARTED || run.getFirstOffset() > end - run.getCount()) {
             return null;
+        }
+        if (run.getCount() > Checks.MAX_MESSAGES && !group.spilled().isEmpty()) {
+            return null; // no lease is so long, and all spilled runs in the range would be read
         }
         long most = run.getFirstOffset() + Checks.MAX_MESSAGES; // no receive leases more
         LeaseScope.Horizon horizon = new LeaseScope.Horizon(

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.function.IntSupplier;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -82,6 +84,8 @@ public final class PartitionLeader {
     private final TimerDecider timers;
     private final CarryDecider carry;
     private final RedeliverDecider redeliver;
+private final SpillDecider spills;
+private final LimitWarnings warnings = new LimitWarnings();
 
     public PartitionLeader(
             Pipeline pipeline,
@@ -89,7 +93,7 @@ public final class PartitionLeader {
             QueueIndex queue,
             StateReader reader,
             Checkpoints checkpoints,
-            Function<String, GroupSettings> settings) {
+            Function<String, GroupSettings> settings, IntSupplier featureLevel) {
         this.pipeline = pipeline;
         opener = new GroupOpener(pipeline);
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
@@ -98,13 +102,14 @@ public final class PartitionLeader {
         MessagePlaces places = new MessagePlaces(reader, applied, queue);
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
-        failures = new FailureDecider(pipeline, deadLetters, settings, counts);
+        spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
+failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
-        receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry);
+        receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener);
         idleGroups = new IdleGroupDecider(pipeline, applied, opener);
-        copy = new CopyDecider(pipeline, checkpoints, opener);
+        copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters);
         trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
@@ -398,7 +403,8 @@ public final class PartitionLeader {
             return;
         }
         long time = pipeline.time(nowMs);
-        for (ConsumerGroup known : pipeline.view().groups.all()) {
+        spills.releaseDiscarded(time);
+for (ConsumerGroup known : pipeline.view().groups.all()) {
             boolean letters = known.deadLetters().held() > 0;
             if (letters || known.outstanding().nextDeadline() <= time) {
                 ConsumerGroup group = opener.find(known.name());
@@ -420,11 +426,7 @@ public final class PartitionLeader {
         }
         for (ConsumerGroup group : pipeline.view().groups.all()) {
             if (group.deadLetters().held() > 0 || group.outstanding().messages() > 0) {
-                return true;
-            }
-        }
-        return false;
-    }
+                return true; } } return pipeline.view().spillRows.hasDiscarded(); }
 
     /**
      * Makes dead letters of {@code group} outstanding messages again, at once and as if never delivered; answers how many of
@@ -452,6 +454,11 @@ public final class PartitionLeader {
     /** What was decided of failed messages since this was last called. */
     public RetryCounts takeCounts() {
         return counts.take();
+    }
+
+    /** The limits that groups have reached since this was last called, as lines for the log. */
+    public List<String> takeWarnings() {
+        return warnings.take();
     }
 
     /** When the next outstanding message of {@code group} becomes visible, group time in ms; Long.MAX_VALUE if none. */

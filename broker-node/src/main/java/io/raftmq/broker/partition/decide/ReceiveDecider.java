@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import java.util.ArrayList;
+import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.format.EntryFormat;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
@@ -43,6 +45,8 @@ final class ReceiveDecider {
     private final MessagePlaces places;
     private final FailureDecider failures;
     private final ExpiryDecider expiry;
+private final SpillDecider spills;
+private final LimitWarnings warnings;
     /** Nothing is leased before; group time, ms. */
     private long restsUntilMs;
 
@@ -53,7 +57,9 @@ final class ReceiveDecider {
             GroupOpener opener,
             MessagePlaces places,
             FailureDecider failures,
-            ExpiryDecider expiry) {
+            ExpiryDecider expiry, SpillDecider spills, LimitWarnings warnings) {
+this.spills = spills;
+this.warnings = warnings;
         this.places = places;
         this.failures = failures;
         this.expiry = expiry;
@@ -134,7 +140,8 @@ final class ReceiveDecider {
         ProposedEntry before = pipeline.latest();
         DuePlan due = new DuePlan(places, queue, delivery, budget);
         if (!failures.sweep(group, time)) {
-            due.take(group);
+            boolean newToo = !request.getWatch() && group.cursor() < from.end() && roomInTable(group) > 0;
+due.take(group, newToo ? spills.dueShare(group, time, budget.messagesLeft()) : spills.due(group, time, budget.messagesLeft()));
         }
         if (!due.gone().isEmpty()) {
             pipeline.append(new Ack(group.number(), LeaseDecider.relative(due.gone(), group.cursor())), time);
@@ -155,7 +162,8 @@ final class ReceiveDecider {
         ProposedEntry entry = expiry.expire(group, due.expired(), fresh.kept(), time);
         entry = entry == null ? leasing.last() : entry;
         if (entry == null) {
-            return group.cursor() < from.end() && roomInTable(group) <= 0
+            boolean heldBack = group.cursor() < from.end() || group.spilled().nextDeadline() <= time;
+return heldBack && roomInTable(group) <= 0
                     ? tableFull(group, time)
                     : answer(Received.NOTHING, waitFor);
         }
@@ -231,22 +239,23 @@ final class ReceiveDecider {
         return roomForRuns(group) <= 0
                 ? 0
                 : pipeline.limits().maxOutstandingMessages()
-                        - group.outstanding().messages();
+                        - group.outstanding().residentMessages();
     }
 
     private int roomForRuns(ConsumerGroup group) {
-        return pipeline.limits().maxOutstandingRuns() - group.outstanding().runs();
+        return pipeline.limits().maxOutstandingRuns() - group.outstanding().residentRuns();
     }
 
     private Decision<Received> tableFull(ConsumerGroup group, long time) {
         long untilVisible = group.outstanding().nextDeadline() - time;
-        return new Decision.Refused<>(
-                ErrorCode.BUSY,
-                "group " + group.name() + " has " + group.outstanding().messages() + " messages in "
-                        + group.outstanding().runs()
-                        + " runs that are unacked, or waiting behind unacked messages of their message groups ("
-                        + group.lanes().counts().parked() + "); ack some to receive more",
-                (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));
+        long parked = group.lanes().counts().parked() - group.spilled().counts().parked();
+        String text = "consumer group " + group.name() + " has " + group.outstanding().residentMessages() + " messages in "
+                + group.outstanding().residentRuns()
+                + " runs that are unacked, or waiting behind unacked messages of their message groups (" + parked
+                + "); ack some to receive more"
+                + (spills.isAllowed() ? "" : ". Waiting retries count until the cluster's feature level is raised to 3");
+        warnings.warn("full " + group.number(), text, time);
+        return new Decision.Refused<>(ErrorCode.BUSY, text, (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));
     }
 
     private static Decision<Received> answer(Received received, @Nullable ProposedEntry waitFor) {

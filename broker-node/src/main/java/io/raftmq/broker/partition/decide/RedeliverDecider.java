@@ -125,10 +125,10 @@ final class RedeliverDecider {
         if (letter == null && offset < pipeline.view().head.logStart()) {
             return refuse(ErrorCode.MESSAGE_GONE, "the message at offset " + offset + " is no longer retained", 0);
         }
-        if (group.outstanding().messages() >= pipeline.limits().maxOutstandingMessages()) {
+        if (group.outstanding().residentMessages() >= pipeline.limits().maxOutstandingMessages()) {
             return refuse(
                     ErrorCode.BUSY,
-                    "group " + group.name() + " has " + group.outstanding().messages() + " messages outstanding",
+                    "group " + group.name() + " has " + group.outstanding().residentMessages() + " messages outstanding",
                     FULL_RETRY_MS);
         }
         Redeliver record = new Redeliver(group.number(), id, offset, letter);

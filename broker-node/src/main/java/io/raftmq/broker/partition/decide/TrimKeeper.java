@@ -64,7 +64,7 @@ final class TrimKeeper {
         for (ConsumerGroup group : pipeline.view().groups.all()) {
             for (Run run : DeadLetterNames.isReader(group.name())
                     ? List.<Run>of()
-                    : group.outstanding().within(start, end)) {
+                    : group.outstanding().within(start, end, most + 1)) {
                 for (Kept place : places.places(group, run.first(), run.end())) {
                     found.add(new Of(group, place));
                     if (found.size() > most) {

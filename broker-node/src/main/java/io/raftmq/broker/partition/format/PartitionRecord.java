@@ -32,6 +32,7 @@ public sealed interface PartitionRecord
                 DeadLetterRecord,
                 ModeRecord,
                 StoryRecord,
+SpillRecord,
                 HeldRecord,
                 LaneRecord,
                 TransactionRecord {

@@ -77,7 +77,10 @@ public final class RecordCodec {
         if (record instanceof Fail r) {
             return DeadLetterCodec.write(r, to);
         }
-        if (record instanceof StoryRecord r) {
+        if (record instanceof SpillRecord r) {
+return SpillCodec.write(r, to);
+}
+if (record instanceof StoryRecord r) {
             return StoryCodec.write(r, to);
         }
         if (record instanceof ModeRecord r) {
@@ -148,7 +151,9 @@ public final class RecordCodec {
             case RecordType.KEEP -> DeadLetterCodec.readKeep(from);
             case RecordType.RESEND -> DeadLetterCodec.readResend(from);
             case RecordType.DROP_LETTERS -> DeadLetterCodec.readDrop(from);
-            case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
+            case RecordType.SPILL -> SpillCodec.readSpill(from);
+case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
+case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);
             default ->
                 throw new UnreadableEntryException(

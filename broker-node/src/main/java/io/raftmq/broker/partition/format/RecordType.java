@@ -43,6 +43,8 @@ public final class RecordType {
     static final int DROP_KEYS = 74;
     static final int NAME_MEMBER = 80;
     static final int REDELIVER = 81;
+    static final int SPILL = 90;
+    static final int RELEASE_DISCARDED = 91;
 
     private RecordType() {}
 }

@@ -15,16 +15,18 @@ import java.nio.ByteBuffer;
  * 05 group(4)                        a queue-bound group's committed offset, and when it was committed
  * 06 group(4) firstOffset(8)         a run of a shared group's outstanding messages
  * 10 baseOffset(8)                   the traits of a queue entry that has any ({@code BatchTraits})
- * 11 to 14                           what is held ({@link HeldKeys})
+ * 11 to 15, 46                       held messages and bodies ({@link HeldKeys})
+ * 18 to 1A                           transactions ({@link TransactionValues})
  * 20 priority(1) firstOffset(8)      neighbouring messages of one priority above 0: how many
  * 21 group(4)                        a shared group's cursors of the priorities 1 to 9
+ * 28 to 2B                           dead letters and kept messages ({@link DeadLetterLayout})
+ * 30 group(4) member(utf-8)          a broadcast group's member ({@link MemberState})
+ * 31 group(4) minute(8)              a group's progress at that minute ({@link io.raftmq.broker.partition.state.Checkpoints})
+ * 38 to 3D                           claims and dedupe keys ({@link KeyTableLayout})
  * 40 window(8) hash(8) offset(8)     a message that is found by that hash of a key or unique id ({@link io.raftmq.broker.partition.state.KeyIndex})
- * 18, 19, 1A                         transactions ({@link TransactionValues})
- * 28 to 2A                           dead letters and kept messages: {@link DeadLetterLayout}
- * 38 to 3D                           tables of keys: {@link KeyTableLayout}
+ * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@link StoryLayout})
+ * 50 to 55                           spilled retries ({@link SpillLayout})
  * </pre>
- *
- * <p>Those from 0x30 on, of members of broadcast groups, are in {@link MemberState}.
  */
 public final class StateKeys {
     private static final byte HEAD = 1;

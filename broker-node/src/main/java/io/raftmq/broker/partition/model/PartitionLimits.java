@@ -12,8 +12,8 @@ import io.raftmq.broker.partition.model.transaction.TransactionLimits;
  * @param maxProducers producers whose sequences are remembered; the longest idle makes room for a new one
  * @param producerIdleMs a producer that stored nothing for so long is forgotten
  * @param maxGroups consumer groups with state in the partition
- * @param maxOutstandingRuns runs of outstanding messages a group may have before first delivery stops
- * @param maxOutstandingMessages messages a group may have outstanding before first delivery stops
+ * @param maxOutstandingRuns runs of outstanding messages a group may have in memory before first delivery stops
+ * @param maxOutstandingMessages messages a group may have in those runs; waiting retries are spilled at half of either limit
  * @param held the bounds of held messages
  * @param transactions the bounds of transactions
  * @param keys the bounds of the tables of keys

@@ -51,6 +51,11 @@ final class DeadLetters {
         release(group, Long.MIN_VALUE, Long.MAX_VALUE, changes);
     }
 
+    /** Unpins up to {@code most} of the spilled places that {@link #releaseAll} did not see. */
+    void releaseDiscarded(int most) {
+        state.spillRows.takeDiscarded(most).forEach(place -> unpin(place.at(), place.count()));
+    }
+
     private void bury(Bury record, At at, Changes changes) {
         ConsumerGroup group = state.groups.find(record.group(), state.head.logStart());
         if (group == null) {

@@ -23,15 +23,18 @@ public final class Groups {
     private final Map<Integer, ConsumerGroup> byNumber = new TreeMap<>();
     private final Map<String, ConsumerGroup> byName = new HashMap<>();
     private final Set<Integer> deleted = new HashSet<>();
-    private int size;
+    final SpillRows spillRows;
+private int size;
 
     /** The applied groups, none yet. */
-    Groups() {
-        applied = null;
+    Groups(StateOverlay state) {
+spillRows = new SpillRows(state);
+applied = null;
     }
 
     /** A leader's own. */
-    Groups(Groups applied) {
+    Groups(Groups applied, StateOverlay state) {
+spillRows = new SpillRows(state);
         this.applied = applied;
         size = applied.size;
     }
@@ -115,14 +118,15 @@ public final class Groups {
             return null;
         }
         ConsumerGroup copy = original.copy();
+        put(copy);
         if (!DeadLetterNames.isReader(copy.name())) {
             copy.clipTo(logStart, GroupChanges.NONE);
         }
-        put(copy);
         return copy;
     }
 
     private void put(ConsumerGroup group) {
+group.spilled().attach(spillRows);
         byNumber.put(group.number(), group);
         byName.put(group.name(), group);
     }

@@ -11,6 +11,7 @@ import io.raftmq.broker.partition.model.group.NewLease;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.story.EventKind;
 import io.raftmq.broker.partition.state.PartitionState.At;
+import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,13 @@ final class LeaseReplay {
                 group.release(ranges, time, changes);
                 story.returned(group, ranges, at, changes);
             }
+        }
+    }
+
+    void spill(Spill record, Changes changes) {
+        ConsumerGroup group = find(record.group());
+        if (group != null) {
+            group.spill(absolute(record.ranges(), group), changes);
         }
     }
 

@@ -44,6 +44,8 @@ import io.raftmq.broker.partition.model.transaction.Transactions;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
+import io.raftmq.broker.partition.format.SpillRecord.Spill;
+import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ public final class PartitionState {
     public final StateOverlay overlay;
 
     public final HeldTables heldTables;
+public final SpillRows spillRows;
     public final Claims claims;
     public final KeyedMessages keyed;
     public final HeldMessages held;
@@ -92,6 +95,7 @@ public final class PartitionState {
         this.head = head;
         this.producers = producers;
         this.groups = groups;
+spillRows = groups.spillRows;
         this.overlay = overlay;
         this.heldTables = new HeldTables(overlay);
         this.held = new HeldMessages(heldTables, head.held());
@@ -103,12 +107,11 @@ public final class PartitionState {
 
     /** The state as it will be once everything proposed on top of {@code applied} is applied; nothing yet. */
     public static PartitionState ahead(PartitionState applied, PartitionLimits limits) {
-        PartitionState ahead = new PartitionState(
+        StateOverlay overlay = applied.overlay.ahead();
+PartitionState ahead = new PartitionState(
                 applied.head.copy(),
                 new Producers.Proposed(applied.producers),
-                new Groups(applied.groups),
-                applied.members.ahead(),
-                applied.overlay.ahead(),
+                new Groups(applied.groups, overlay), applied.members.ahead(), overlay,
                 new ProposedTransactions(applied.transactions),
                 applied.claims.ahead(),
                 applied.keyed.ahead(),
@@ -184,7 +187,11 @@ public final class PartitionState {
             leases.change(r, at, changes);
         } else if (record instanceof Fail r) {
             leases.fail(r, at, changes);
-        } else if (record instanceof StoryRecord r) {
+        } else if (record instanceof Spill r) {
+leases.spill(r, changes);
+} else if (record instanceof ReleaseDiscarded r) {
+deadLetters.releaseDiscarded(r.places());
+} else if (record instanceof StoryRecord r) {
             new StoryReplay(this, deadLetters, story).apply(r, at, changes);
         } else if (record instanceof CommitOffset r) {
             commit(r, at, changes);
@@ -316,6 +323,8 @@ public final class PartitionState {
     }
 
     private void remove(ConsumerGroup group, Changes changes) {
+group.spilled().clear();
+spillRows.removeCounts(group.number());
         deadLetters.releaseAll(group, changes);
         groups.remove(group);
         members.removeAll(group.number(), changes);

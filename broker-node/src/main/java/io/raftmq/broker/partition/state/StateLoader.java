@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.MemberState;
 import io.raftmq.broker.partition.format.StateKeys;
@@ -44,12 +45,11 @@ public final class StateLoader {
         Members members = new Members();
         Redeliveries redeliveries = new Redeliveries();
         StoryLayout.load(from, members, redeliveries);
-        return new PartitionState(
+        StateOverlay overlay = new StateOverlay(from);
+return new PartitionState(
                 head == null ? new PartitionHead() : PartitionHead.decode(head),
                 producers(),
-                groups(),
-                MemberState.load(from),
-                new StateOverlay(from),
+                groups(overlay), MemberState.load(from), overlay,
                 TransactionValues.load(from),
                 Claims.load(from),
                 KeyedMessages.load(from),
@@ -69,8 +69,7 @@ public final class StateLoader {
         return producers;
     }
 
-    private Groups groups() {
-        Groups groups = new Groups();
+    private Groups groups(StateOverlay overlay) { Groups groups = new Groups(overlay);
         from.scan(StateKeys.group(0), StateKeys.groupEnd(), (key, value) -> {
             groups.add(StateValues.group(StateKeys.groupOf(key), value));
             return true;
@@ -88,6 +87,7 @@ public final class StateLoader {
             return true;
         });
         DeadLetterLayout.load(from, number -> owner(groups, number));
+SpillLayout.load(from, number -> owner(groups, number));
         return groups;
     }
 

@@ -71,6 +71,13 @@ public final class StateOverlay {
         }
     }
 
+    /** Deletes [from, to), which nobody reads again: reads here may go on showing it. */
+    void abandon(byte[] from, byte[] to) {
+        if (out != null) {
+            out.deleteRange(from, to);
+        }
+    }
+
     byte @Nullable [] get(byte[] key) {
         Word<byte[]> own = writes.on(key);
         return own != null ? own.value() : base.get(key);

@@ -18,7 +18,8 @@ public final class ConsumerGroup {
 
     private final int number;
     private final String name;
-    private final OutstandingTable table;
+    private final SpilledTable spilled;
+private final OutstandingTable table;
     private final Cursors cursors;
     private final KeptTable kept;
     private final DeadLetterCounts deadLetters;
@@ -37,9 +38,10 @@ public final class ConsumerGroup {
         this.number = number;
         this.name = name;
         this.leaseFloor = leaseFloor;
-        table = new OutstandingTable();
+        spilled = new SpilledTable(number);
+table = new OutstandingTable(spilled);
         cursors = new Cursors(NOT_STARTED);
-        kept = new KeptTable();
+        kept = new KeptTable(spilled);
         deadLetters = new DeadLetterCounts();
     }
 
@@ -50,9 +52,10 @@ public final class ConsumerGroup {
         subscriptionVersion = original.subscriptionVersion;
         committed = original.committed;
         committedMs = original.committedMs;
-        table = original.table.copy();
+        spilled = original.spilled.copy();
+table = original.table.copy(spilled);
         cursors = original.cursors.copy();
-        kept = original.kept.copy();
+        kept = original.kept.copy(spilled);
         deadLetters = original.deadLetters.copy();
     }
 
@@ -114,6 +117,11 @@ public final class ConsumerGroup {
         return table;
     }
 
+    /** The part of {@link #outstanding()} that is not in memory. */
+    public SpilledTable spilled() {
+        return spilled;
+    }
+
     /** What the group remembers of its dead letter queue. */
     public DeadLetterCounts deadLetters() {
         return deadLetters;
@@ -130,7 +138,7 @@ public final class ConsumerGroup {
             return null;
         }
         Run oldest = table.first();
-        return new SharedProgress(cursor(), table.messages(), table.runs(), oldest == null ? -1 : oldest.first());
+        return new SharedProgress(cursor(), (int) Math.min(Integer.MAX_VALUE, table.messages()), (int) Math.min(Integer.MAX_VALUE, table.runs()), oldest == null ? -1 : oldest.first());
     }
 
     /** Restores what was stored. */
@@ -173,7 +181,8 @@ public final class ConsumerGroup {
 
     /** Puts the cursor at {@code offset}, forgets what was outstanding, and voids all leases below {@code newLeaseFloor}. */
     public void startAt(long offset, long newLeaseFloor, GroupChanges changes) {
-        table.cut(Long.MIN_VALUE, Long.MAX_VALUE, change(changes));
+        spilled.clear();
+table.cut(Long.MIN_VALUE, Long.MAX_VALUE, change(changes));
         cursors.setAll(offset);
         changes.priorityCursorsChanged(this);
         leaseFloor = Math.max(leaseFloor, newLeaseFloor);
@@ -297,7 +306,14 @@ public final class ConsumerGroup {
 
     /** The group remembers where these outstanding messages lie; it did not before. */
     public void keep(Kept part, GroupChanges changes) {
-        kept.put(part, this, changes);
+        kept.add(part, this, changes);
+    }
+
+    /** The waiting retries in the ranges leave memory, with their lanes. */
+    public void spill(List<OffsetRange> ranges, GroupChanges changes) {
+        OutstandingChange change = change(changes);
+        ranges.forEach(range -> table.spill(range.first(), range.end(), change));
+        change.settle(0);
     }
 
     /** The group forgets where those messages in [from, to) lie of which it remembered it; answers what that was. */
@@ -311,12 +327,15 @@ public final class ConsumerGroup {
             return;
         }
         OutstandingChange change = change(changes);
-        long gone = Long.MIN_VALUE;
-        for (Kept part : kept.below(logStart)) {
-            table.cut(gone, part.first(), change);
-            gone = part.end();
+        // Spilled runs need no look: the leader has every outstanding message kept before it trims.
+        for (Run run : table.residentWithin(Long.MIN_VALUE, logStart, Integer.MAX_VALUE)) {
+            long gone = run.first();
+            for (Kept part : kept.overlapping(run.first(), run.end())) {
+                table.cut(gone, part.first(), change);
+                gone = part.end();
+            }
+            table.cut(gone, run.end(), change);
         }
-        table.cut(gone, logStart, change);
         change.settle(0);
         if (cursor() < logStart) {
             cursors.set(0, logStart);

@@ -17,13 +17,8 @@ public record GroupPicture(List<Long> cursors, List<Run> runs, long committed) {
         runs = List.copyOf(runs);
     }
 
-    /** This group's progress now. */
-    public static GroupPicture of(ConsumerGroup group) {
-        return of(group, Integer.MAX_VALUE);
-    }
-
     /**
-     * The same, or less: of more than {@code most} runs only the first ones, and everything behind them as never
+     * This group's progress now, or less: of more than {@code most} runs only the first ones, and everything behind them as never
      * delivered. Who goes on from it gets some messages again and misses none.
      */
     public static GroupPicture of(ConsumerGroup group, int most) {
@@ -32,7 +27,7 @@ public record GroupPicture(List<Long> cursors, List<Run> runs, long committed) {
             cursors.add(group.cursor(priority));
         }
         CommittedOffset committed = group.committed();
-        List<Run> runs = group.outstanding().first(most == Integer.MAX_VALUE ? most : most + 1);
+        List<Run> runs = group.outstanding().first(most + 1);
         long end = runs.size() > most ? runs.get(most).first() : Long.MAX_VALUE;
         return new GroupPicture(
                 cursors.stream().map(cursor -> Math.min(cursor, end)).toList(),

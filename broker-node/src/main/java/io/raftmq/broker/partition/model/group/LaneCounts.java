@@ -7,7 +7,7 @@ package io.raftmq.broker.partition.model.group;
  * @param blocked those whose first message failed and rests before its next delivery
  * @param parked messages that wait for earlier ones of their lane
  */
-public record LaneCounts(int busy, int blocked, int parked) {
+public record LaneCounts(long busy, long blocked, long parked) {
     /** No lanes. */
     public static final LaneCounts NONE = new LaneCounts(0, 0, 0);
 

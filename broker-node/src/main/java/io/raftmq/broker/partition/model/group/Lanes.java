@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.model.group;
 
+import java.util.Iterator;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lanes {
     private final OutstandingTable table;
+private final SpilledTable spilled;
     private final Map<Long, TreeSet<Long>> firsts = new HashMap<>();
     private Set<Long> touched = new LinkedHashSet<>();
     private int parkedMessages;
     private int failedHeads;
 
-    Lanes(OutstandingTable table) {
+    Lanes(OutstandingTable table, SpilledTable spilled) {
+this.spilled = spilled;
         this.table = table;
     }
 
@@ -63,33 +67,53 @@ public final class Lanes {
 
     /** Whether messages of that lane are outstanding. */
     public boolean isBusy(long lane) {
+        return isResident(lane) || spilled.hasLane(lane);
+    }
+
+    boolean isResident(long lane) {
         return firsts.containsKey(lane);
+    }
+
+    /** The runs of a lane, by offset; none unless it is resident. */
+    List<Run> residentRuns(long lane) {
+        TreeSet<Long> ofLane = firsts.get(lane);
+        return ofLane == null ? List.of() : ofLane.stream().map(this::run).toList();
+    }
+
+    /** Whether the lane is resident and no longer than this. */
+    public boolean fits(long lane, int maxRuns, int maxMessages) {
+        TreeSet<Long> ofLane = firsts.get(lane);
+        return ofLane != null && ofLane.size() <= maxRuns && residentRuns(lane).stream().mapToLong(Run::count).sum() <= maxMessages;
     }
 
     /** What an operator wants to know. */
     public LaneCounts counts() {
-        return new LaneCounts(firsts.size(), failedHeads, parkedMessages);
+        SpillCounts more = spilled.counts();
+        return new LaneCounts(firsts.size() + more.lanes(), failedHeads + more.lanes(), parkedMessages + more.parked());
     }
 
     /** The lane's first outstanding offset, -1 if it is free. */
     public long head(long lane) {
         TreeSet<Long> ofLane = firsts.get(lane);
-        return ofLane == null ? -1 : ofLane.first();
+        if (ofLane != null) {
+            return ofLane.first();
+        }
+        List<Run> runs = spilled.lane(lane);
+        return runs.isEmpty() ? -1 : runs.get(0).first();
     }
 
     /** The lane's outstanding messages behind {@code offset}, in order, at most {@code most}. */
     public List<OffsetRange> behind(long lane, long offset, int most) {
         List<OffsetRange> found = new ArrayList<>();
         TreeSet<Long> ofLane = firsts.get(lane);
-        Long from = ofLane == null ? null : ofLane.floor(offset);
+        Iterator<Run> runs = ofLane == null
+                ? spilled.lane(lane).iterator()
+                : ofLane.tailSet(Objects.requireNonNullElse(ofLane.floor(offset), Long.MAX_VALUE), true).stream().map(this::run).iterator();
         int left = most;
-        if (ofLane == null || from == null) {
-            return found;
-        }
-        for (long first : ofLane.tailSet(from, true)) {
-            Run run = run(first);
-            long begin = Math.max(first, offset + 1);
-            int count = (int) Math.min(left, run.end() - begin);
+        while (runs.hasNext()) {
+            Run run = runs.next();
+            long begin = Math.max(run.first(), offset + 1);
+            int count = (int) Math.min(left, Math.max(0, run.end() - begin));
             if (left == 0) {
                 break;
             }

@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of one group that were delivered and not acked, as disjoint runs, by offset and by deadline. Neighbouring
  * runs that share a fate are one. Its size is bounded by whoever decides to lease more; the table only counts.
+ *
+ * <p>A run is either resident, in memory, or in the {@link SpilledTable}; a lane is in one of them whole. Reads see both, and a
+ * change first makes the runs it touches resident.
  */
 public final class OutstandingTable {
-    private static final Comparator<Run> BY_DEADLINE =
+    static final Comparator<Run> BY_DEADLINE =
             Comparator.comparingLong(Run::deadlineMs).thenComparingLong(Run::first);
 
     /** Receives the table's own changes. */
@@ -25,15 +28,21 @@ public final class OutstandingTable {
     }
 
     private final TreeMap<Long, Run> byOffset = new TreeMap<>();
-    private final TreeSet<Run> byDeadline = new TreeSet<>(BY_DEADLINE);
-    /** The leased ones among them. */
-    private final TreeSet<Run> leased = new TreeSet<>(BY_DEADLINE);
+    /** The resident runs that are neither leased nor parked. */
+    private final TreeSet<Run> waiting = new TreeSet<>(BY_DEADLINE);
 
-    private final Lanes lanes = new Lanes(this);
+    private final TreeSet<Run> leased = new TreeSet<>(BY_DEADLINE);
+    private final SpilledTable spilled;
+    private final Lanes lanes;
     private int messages;
 
-    OutstandingTable copy() {
-        OutstandingTable copy = new OutstandingTable();
+    OutstandingTable(SpilledTable spilled) {
+        this.spilled = spilled;
+        lanes = new Lanes(this, spilled);
+    }
+
+    OutstandingTable copy(SpilledTable spilledCopy) {
+        OutstandingTable copy = new OutstandingTable(spilledCopy);
         byOffset.values().forEach(copy::insert);
         copy.lanes.areSettled();
         return copy;
@@ -44,27 +53,59 @@ public final class OutstandingTable {
         return lanes;
     }
 
-    public int runs() {
+    public long runs() {
+        return byOffset.size() + spilled.counts().runs();
+    }
+
+    public long messages() {
+        return messages + spilled.counts().messages();
+    }
+
+    public int residentRuns() {
         return byOffset.size();
     }
 
-    public int messages() {
+    public int residentMessages() {
         return messages;
+    }
+
+    public int leasedRuns() {
+        return leased.size();
+    }
+
+    /** The resident runs that have failed and wait for their next attempt. */
+    public List<Run> residentRetries() {
+        return waiting.stream().filter(Run::isFailed).toList();
     }
 
     @Nullable
     Run first() {
-        return byOffset.isEmpty() ? null : byOffset.firstEntry().getValue();
+        List<Run> first = first(1);
+        return first.isEmpty() ? null : first.get(0);
     }
 
     /** When the next message may be delivered again; Long.MAX_VALUE if there is none. */
     public long nextDeadline() {
-        return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineMs();
+        return Math.min(spilled.nextDeadline(), Math.min(firstDeadline(waiting), firstDeadline(leased)));
+    }
+
+    private static long firstDeadline(TreeSet<Run> runs) {
+        return runs.isEmpty() ? Long.MAX_VALUE : runs.first().deadlineMs();
     }
 
     /** Runs that are on offer again, longest due first, until together they hold {@code maxMessages} or more. */
     public List<Run> due(long nowMs, int maxMessages) {
-        return come(byDeadline, nowMs, maxMessages, false);
+        List<Run> due = residentDue(nowMs, maxMessages);
+        if (!due.addAll(come(spilled.earliest(), nowMs, maxMessages))) {
+            return due;
+        }
+        due.sort(BY_DEADLINE);
+        return come(due, nowMs, maxMessages);
+    }
+
+    /** As {@link #due}, of the resident runs only. */
+    public List<Run> residentDue(long nowMs, int maxMessages) {
+        return come(waiting, nowMs, maxMessages);
     }
 
     /**
@@ -72,40 +113,93 @@ public final class OutstandingTable {
      * {@code maxMessages} or more.
      */
     public List<Run> overdue(long nowMs, int maxMessages) {
-        return come(leased, nowMs, maxMessages, true);
+        return come(leased, nowMs, maxMessages);
     }
 
-    private static List<Run> come(TreeSet<Run> runs, long nowMs, int maxMessages, boolean whichLeased) {
+    private static List<Run> come(Iterable<Run> runs, long nowMs, int maxMessages) {
         List<Run> come = new ArrayList<>();
         long found = 0;
         for (Run run : runs) {
             if (run.deadlineMs() > nowMs || found >= maxMessages) {
                 break;
             }
-            if (run.leased() == whichLeased) {
-                come.add(run);
-                found += run.count();
-            }
+            come.add(run);
+found += run.count();
         }
         return come;
     }
 
     /** The first runs by offset, at most so many. */
     public List<Run> first(int most) {
-        return byOffset.values().stream().limit(most).toList();
+        return within(Long.MIN_VALUE, Long.MAX_VALUE, most);
     }
 
     /** The parts of runs that lie in [from, to), by offset. */
     public List<Run> within(long from, long to) {
+        return within(from, to, Integer.MAX_VALUE);
+    }
+
+    /** The first {@code most} of the parts of runs that lie in [from, to), by offset. */
+    public List<Run> within(long from, long to, int most) {
+        List<Run> parts = residentWithin(from, to, most);
+        if (!mayBeSpilled(from, to)) {
+            return parts;
+        }
+        spilled.overlapping(from, to, most).forEach(run -> parts.add(run.part(from, to)));
+        parts.sort(Comparator.comparingLong(Run::first));
+        return parts.size() > most ? parts.subList(0, most) : parts;
+    }
+
+    /** As {@link #within(long, long, int)}, of the resident runs only. */
+    List<Run> residentWithin(long from, long to, int most) {
         List<Run> parts = new ArrayList<>();
         for (Run run : overlapping(from, to).values()) {
+            if (parts.size() == most) {
+                break;
+            }
             parts.add(run.part(from, to));
         }
         return parts;
     }
 
-    /** Adds a run that overlaps none, joined with its neighbours where they share a fate. */
+    /** False if resident runs cover [from, to), so that acks and renewals of leased messages never read the store. */
+    private boolean mayBeSpilled(long from, long to) {
+        if (spilled.isEmpty()) {
+            return false;
+        }
+        long covered = from;
+        for (Run run : overlapping(from, to).values()) {
+            if (run.first() > covered) {
+                return true;
+            }
+            covered = run.end();
+        }
+        return covered < to;
+    }
+
+    /** Spills the resident retries that overlap [from, to), whole and with their lanes. */
+    void spill(long from, long to, Changes changes) {
+        for (Run run : new ArrayList<>(overlapping(from, to).values())) {
+            if (run.isFailed() && byOffset.containsKey(run.first())) {
+                List<Run> together = run.lane() == 0 ? List.of(run) : lanes.residentRuns(run.lane());
+                for (Run each : together) {
+                    delete(each);
+                    changes.removed(each.first());
+                }
+                spilled.add(together);
+            }
+        }
+    }
+
+    /** Adds a run that overlaps none, joined with its resident neighbours where they share a fate. */
     void add(Run run, Changes changes) {
+        if (run.lane() != 0 && !lanes.isResident(run.lane())) {
+            spilled.takeLane(run.lane()).forEach(earlier -> join(earlier, changes));
+        }
+        join(run, changes);
+    }
+
+    private void join(Run run, Changes changes) {
         Run joined = run;
         Map.Entry<Long, Run> before = byOffset.lowerEntry(run.first());
         if (before != null && before.getValue().joins(joined)) {
@@ -126,6 +220,9 @@ public final class OutstandingTable {
     List<Run> cut(long from, long to, Changes changes) {
         if (from >= to) {
             return List.of();
+        }
+        if (mayBeSpilled(from, to)) {
+            spilled.take(from, to).forEach(run -> join(run, changes));
         }
         List<Run> hit = new ArrayList<>(overlapping(from, to).values());
         List<Run> parts = new ArrayList<>(hit.size());
@@ -168,17 +265,14 @@ public final class OutstandingTable {
 
     private void insert(Run run) {
         byOffset.put(run.first(), run);
-        byDeadline.add(run);
-        if (run.leased()) {
-            leased.add(run);
-        }
+        if (run.leased()) { leased.add(run); } else if (!run.isParked()) { waiting.add(run); }
         messages += run.count();
         lanes.added(run);
     }
 
     private void delete(Run run) {
         byOffset.remove(run.first());
-        byDeadline.remove(run);
+        waiting.remove(run);
         leased.remove(run);
         messages -= run.count();
         lanes.removed(run);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutstandingTableTest {
     private static final int OFFSETS = 60;
 
-    private final OutstandingTable table = new OutstandingTable();
+    private final OutstandingTable table = new OutstandingTable(new SpilledTable(0));
     private final @Nullable Run[] model = new @Nullable Run[OFFSETS];
     private final TreeMap<Long, Run> stored = new TreeMap<>();
     private final OutstandingTable.Changes changes = new OutstandingTable.Changes() {
@@ -60,7 +60,7 @@ class OutstandingTableTest {
                 .isEqualTo(all.stream().mapToLong(Run::deadlineMs).min().orElse(Long.MAX_VALUE));
         assertThat(table.due(now, messages)).as("seed %s", seed).isEqualTo(come(all, false, now, messages));
         assertThat(table.overdue(now, messages)).as("seed %s", seed).isEqualTo(come(all, true, now, messages));
-        assertThat(table.copy().within(0, OFFSETS)).isEqualTo(all);
+        assertThat(table.copy(new SpilledTable(0)).within(0, OFFSETS)).isEqualTo(all);
     }
 
     private static List<Run> come(List<Run> all, boolean leased, long now, int messages) {

@@ -1,0 +1,29 @@
+package io.raftmq.broker.partition.format;
+
+import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
+import io.raftmq.broker.partition.format.SpillRecord.Spill;
+
+/** The bodies of {@link SpillRecord}s, field by field in the order of the Java record. */
+final class SpillCodec {
+    private SpillCodec() {}
+
+    /** Writes the body, and answers the record's type. */
+    static int write(SpillRecord record, ByteSink to) {
+        if (record instanceof Spill r) {
+            RecordCodec.ranges(r.ranges(), to.varint(r.group()));
+            return RecordType.SPILL;
+        } else if (record instanceof ReleaseDiscarded r) {
+            to.varint(r.places());
+            return RecordType.RELEASE_DISCARDED;
+        }
+        throw new IllegalArgumentException("unknown record " + record);
+    }
+
+    static Spill readSpill(ByteSource from) {
+        return new Spill(RecordCodec.number(from), RecordCodec.ranges(from));
+    }
+
+    static ReleaseDiscarded readReleaseDiscarded(ByteSource from) {
+        return new ReleaseDiscarded(from.varint(1, Integer.MAX_VALUE));
+    }
+}

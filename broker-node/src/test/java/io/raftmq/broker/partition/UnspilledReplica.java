@@ -1,0 +1,58 @@
+package io.raftmq.broker.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.format.SpillRecord;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.state.Changes;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.StateLoader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Replays a log without its spills, all in memory. Spilling must change nothing that a group's table says of any message. */
+final class UnspilledReplica {
+    private final PartitionState state = new StateLoader(new TestState()).load();
+    int entries;
+    int spills;
+
+    void replay(long term, ByteBuffer payload) {
+        entries++;
+        EntryReader entry = new EntryReader(payload);
+        if (entry.ordinal() != state.head.chainNextIn(term)) {
+            return;
+        }
+        state.head.entry(entries, term, entry.groupTimeMs());
+        while (entry.hasNext()) {
+            PartitionRecord record = entry.next();
+            if (record instanceof SpillRecord) {
+                spills++;
+            } else {
+                long time = state.head.groupTimeMs();
+                state.apply(record, new PartitionState.At(entries, term, time, entry.bodyPosition(), entry.bodyLength()), Changes.NONE);
+            }
+        }
+    }
+
+    void compare(ConsumerGroup group) {
+        ConsumerGroup expected = state.groups.find(group.name(), 0);
+        assertThat(messages(group)).as("the stored deliveries, against a replica that never spills").isEqualTo(messages(expected));
+        assertThat(group.outstanding().messages()).isEqualTo(expected.outstanding().messages());
+        assertThat(group.outstanding().nextDeadline()).isEqualTo(expected.outstanding().nextDeadline());
+        assertThat(group.lanes().counts()).isEqualTo(expected.lanes().counts());
+    }
+
+    private static List<List<Object>> messages(ConsumerGroup group) {
+        List<List<Object>> messages = new ArrayList<>();
+        for (Run run : group.outstanding().within(0, Long.MAX_VALUE)) {
+            for (long offset = run.first(); offset < run.end(); offset++) {
+                messages.add(List.of(run.part(offset, offset + 1), group.kept(offset) != null));
+            }
+        }
+        return messages;
+    }
+}
