@@ -54,6 +54,7 @@ public final class LeaderContext {
     private final GroupScreens screens = new GroupScreens();
     private final CarryForward carryForward;
     private final Inflow inflow;
+private final Consumer<Consumer<LeaderContext>> whileLeading;
     private final long leadsSinceNanos;
 
     LeaderContext(
@@ -72,6 +73,7 @@ public final class LeaderContext {
         this.polls = polls;
         this.services = services;
         this.notLeader = notLeader;
+this.whileLeading = whileLeading;
         this.leadsSinceNanos = services.monotonicNanos().getAsLong();
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.carryForward =
@@ -135,20 +137,28 @@ public final class LeaderContext {
 
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
     void applyRetention(Retention retention) {
-        if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
-            trim.entry().whenSettled(outcome -> {
-                if (outcome == Outcome.APPLIED) {
-                    services.counters().skipped().add(trim.answer().skipped());
-                }
-            });
-        }
-        leader().decideForgetProducers(nowMs());
+        trim(retention);
+leader().decideForgetProducers(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());
         }
         carryForward.begin(this, retention.pressedBelow() > 0);
         leader().decideForgetDecisions(nowMs());
+    }
+
+    /** Goes on at once after a trim that stopped short: at one step per check, many waiting retries would delay retention by hours. */
+    private void trim(Retention retention) {
+        if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
+            trim.entry().whenSettled(outcome -> {
+                if (outcome == Outcome.APPLIED) {
+                    services.counters().skipped().add(trim.answer().skipped());
+                    if (trim.answer().stoppedShort()) {
+                        whileLeading.accept(context -> context.trim(retention));
+                    }
+                }
+            });
+        }
     }
 
     ProposalPump pump() {

@@ -263,9 +263,11 @@ assertThat(offsets(receive(1))).containsExactly(offset);
     }
 
     private void trimEverything() {
-        while (p.machine.logStartOffset() < p.machine.endOffset()) {
-            p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now));
-        }
+        boolean more = true;
+while (more) {
+more = p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now)).stoppedShort();
+}
+assertThat(p.machine.logStartOffset()).isEqualTo(p.machine.endOffset());
     }
 
     private void restart() {

@@ -139,7 +139,7 @@ class TrimTest {
         p.now += 1_000;
         p.produce(1);
         assertThat(p.committed(p.leader.decideTrim(age(1_000), p.now)))
-                .isEqualTo(new Trimmed(5, Map.of(TestPartition.GROUP, 4L, "reports", 3L, "screens", 2L)));
+                .isEqualTo(new Trimmed(5, Map.of(TestPartition.GROUP, 4L, "reports", 3L, "screens", 2L), false));
         p.now += 1_000;
         assertThat(p.committed(p.leader.decideTrim(age(1_000), p.now)).skipped())
                 .as("what went before is not lost again")

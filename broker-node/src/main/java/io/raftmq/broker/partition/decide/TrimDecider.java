@@ -39,11 +39,11 @@ final class TrimDecider {
         long start = pipeline.view().head.logStart();
         long target = target(retention, time);
         if (target <= start) {
-            return pipeline.afterAll(new Trimmed(start, Map.of()));
+            return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
         long possible = keeper.keep(queue, start, target, time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
-        return new Decision.Await<>(pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped));
+        return new Decision.Await<>(pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));
     }
 
     private long target(Retention retention, long time) {
