@@ -201,7 +201,8 @@ final class NodeAssembly {
                 Startup.endpoints(meta::image),
                 storage.store()::medianClockMillis,
                 System::nanoTime,
-                group -> meta.image().settingsOf(group), () -> meta.image().featureLevel());
+                group -> meta.image().settingsOf(group),
+                () -> meta.image().featureLevel());
     }
 
     /** Starts the replicas and the background checks, and serves requests from then on. */

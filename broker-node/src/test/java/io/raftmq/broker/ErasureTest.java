@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -32,6 +31,7 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.runtime.InitialNode;
 import io.raftmq.meta.runtime.MetadataOptions;
 import io.raftmq.meta.runtime.MetadataService;
@@ -118,7 +118,8 @@ class ErasureTest {
                 peer -> null,
                 store::medianClockMillis,
                 System::nanoTime,
-                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
+                group -> GroupSettings.DEFAULT,
+                () -> FeatureLevel.SUPPORTED);
         MetadataForwarder gateway = new MetadataForwarder(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
         host = closing.add(new PartitionHost(

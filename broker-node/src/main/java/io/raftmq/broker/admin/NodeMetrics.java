@@ -1,6 +1,5 @@
 package io.raftmq.broker.admin;
 
-import java.util.function.ToLongFunction;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,7 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /** The node's metrics, read when they are asked for; few, and named after what they count. */
 final class NodeMetrics implements AutoCloseable {

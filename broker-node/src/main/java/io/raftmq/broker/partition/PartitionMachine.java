@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.meta.record.FeatureLevel;
-import java.util.function.IntSupplier;
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
 import io.raftmq.broker.partition.decide.ProposedEntry;
@@ -21,6 +19,7 @@ import io.raftmq.broker.partition.state.PartitionState.At;
 import io.raftmq.broker.partition.state.Producers;
 import io.raftmq.broker.partition.state.StatePersister;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
@@ -29,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,7 @@ public final class PartitionMachine {
     private final PartitionLimits limits;
     private final Function<String, GroupSettings> settings;
     private final IntSupplier featureLevel;
-private final Deque<ProposedEntry> settled = new ArrayDeque<>();
+    private final Deque<ProposedEntry> settled = new ArrayDeque<>();
     private @Nullable LoadedState loaded;
     private @Nullable PartitionLeader leader;
     private long lastTerm;
@@ -71,7 +71,8 @@ private final Deque<ProposedEntry> settled = new ArrayDeque<>();
      * @param settings of a consumer group as they are now; asked by the leader only, replay needs none
      * @param featureLevel the cluster's; also asked by the leader only
      */
-    public PartitionMachine(PartitionLimits limits, Function<String, GroupSettings> settings, IntSupplier featureLevel) {
+    public PartitionMachine(
+            PartitionLimits limits, Function<String, GroupSettings> settings, IntSupplier featureLevel) {
         this.featureLevel = featureLevel;
         this.limits = limits;
         this.settings = settings;
@@ -162,7 +163,8 @@ private final Deque<ProposedEntry> settled = new ArrayDeque<>();
         lastTerm = term;
         LoadedState over = loaded();
         Pipeline pipeline = new Pipeline(term, leases, limits, over.state, settled::add);
-        leader = new PartitionLeader(pipeline, over.state, over.queue, over.reader, over.checkpoints, settings, featureLevel);
+        leader = new PartitionLeader(
+                pipeline, over.state, over.queue, over.reader, over.checkpoints, settings, featureLevel);
         return leader;
     }
 

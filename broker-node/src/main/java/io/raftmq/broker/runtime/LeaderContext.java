@@ -54,7 +54,7 @@ public final class LeaderContext {
     private final GroupScreens screens = new GroupScreens();
     private final CarryForward carryForward;
     private final Inflow inflow;
-private final Consumer<Consumer<LeaderContext>> whileLeading;
+    private final Consumer<Consumer<LeaderContext>> whileLeading;
     private final long leadsSinceNanos;
 
     LeaderContext(
@@ -73,7 +73,7 @@ private final Consumer<Consumer<LeaderContext>> whileLeading;
         this.polls = polls;
         this.services = services;
         this.notLeader = notLeader;
-this.whileLeading = whileLeading;
+        this.whileLeading = whileLeading;
         this.leadsSinceNanos = services.monotonicNanos().getAsLong();
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.carryForward =
@@ -138,7 +138,7 @@ this.whileLeading = whileLeading;
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
     void applyRetention(Retention retention) {
         trim(retention);
-leader().decideForgetProducers(nowMs());
+        leader().decideForgetProducers(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());

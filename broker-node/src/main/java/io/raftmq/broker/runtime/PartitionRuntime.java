@@ -225,7 +225,7 @@ public final class PartitionRuntime implements GroupListener {
         whileLeading(context -> {
             context.leader().decideOverdue(context.nowMs());
             counters.retries().add(context.leader().takeCounts());
-context.leader().takeWarnings().forEach(warning -> LOG.warn("group {}: {}", id, warning));
+            context.leader().takeWarnings().forEach(warning -> LOG.warn("group {}: {}", id, warning));
             status.deadLetters(context.machine().deadLetters().held());
             restedAt = context.leader().isAnythingOutstanding() ? -1 : status.appliedIndex();
         });

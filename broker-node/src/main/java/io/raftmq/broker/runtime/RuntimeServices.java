@@ -1,6 +1,5 @@
 package io.raftmq.broker.runtime;
 
-import java.util.function.IntSupplier;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -10,6 +9,7 @@ import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.PeerAddress;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -38,4 +38,5 @@ public record RuntimeServices(
         Function<PeerAddress, @Nullable LeaderHint> endpoints,
         ToLongBiFunction<Set<PeerAddress>, Long> votersTimeMs,
         LongSupplier monotonicNanos,
-        Function<String, GroupSettings> groupSettings, IntSupplier featureLevel) {}
+        Function<String, GroupSettings> groupSettings,
+        IntSupplier featureLevel) {}

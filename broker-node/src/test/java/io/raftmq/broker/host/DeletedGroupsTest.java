@@ -1,6 +1,5 @@
 package io.raftmq.broker.host;
 
-import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
@@ -19,6 +18,7 @@ import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
@@ -63,7 +63,8 @@ class DeletedGroupsTest {
                 peer -> null,
                 (voters, near) -> System.currentTimeMillis(),
                 System::nanoTime,
-                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
+                group -> GroupSettings.DEFAULT,
+                () -> FeatureLevel.SUPPORTED);
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

@@ -53,9 +53,10 @@ class DeadLetterModelTest {
     private static final String GROUP = TestPartition.GROUP;
 
     /** For odd seeds: so small that retries are spilled all the time. */
-private static final PartitionLimits SPILLING = new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 10, 12, 100_000);
+    private static final PartitionLimits SPILLING =
+            new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 10, 12, 100_000);
 
-private record Entry(long term, ByteBuffer payload) {}
+    private record Entry(long term, ByteBuffer payload) {}
 
     private final TestPartition p = new TestPartition();
     private final List<Entry> log = new ArrayList<>();
@@ -68,7 +69,7 @@ private record Entry(long term, ByteBuffer payload) {}
 
     private Random random = new Random();
     private PartitionLimits limits = PartitionLimits.DEFAULT;
-private int leaderChanges;
+    private int leaderChanges;
     private int deaths;
     private int resent;
     private int carried;
@@ -103,10 +104,10 @@ private int leaderChanges;
                 GroupSettings.FOR_EVER,
                 GroupSettings.DEFAULT.expiredTo());
         if (seed % 2 != 0) {
-limits = SPILLING;
-changeLeader(true);
-}
-for (int step = 0; step < STEPS; step++) {
+            limits = SPILLING;
+            changeLeader(true);
+        }
+        for (int step = 0; step < STEPS; step++) {
             act(random.nextInt(1_000));
         }
         commit(Integer.MAX_VALUE);
@@ -432,9 +433,9 @@ for (int step = 0; step < STEPS; step++) {
             batch.commit();
         }
         assertThat(state.dump()).isEqualTo(p.state.dump());
-UnspilledReplica unspilled = new UnspilledReplica();
-log.forEach(entry -> unspilled.replay(entry.term(), entry.payload()));
-unspilled.compare(group());
-assertThat(unspilled.spills > 0).isEqualTo(limits == SPILLING);
+        UnspilledReplica unspilled = new UnspilledReplica();
+        log.forEach(entry -> unspilled.replay(entry.term(), entry.payload()));
+        unspilled.compare(group());
+        assertThat(unspilled.spills > 0).isEqualTo(limits == SPILLING);
     }
 }

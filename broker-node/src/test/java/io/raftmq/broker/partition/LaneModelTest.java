@@ -70,12 +70,13 @@ class LaneModelTest {
         groups.forEach(ModelGroup::drain);
         cluster.settle();
         String summary = "seed " + seed + ": " + cluster.entries() + " entries, "
-                + cluster.stored().size() + " batches, " + cluster.lostEntries + " lost, " + cluster.spills() + " spills, acks "
+                + cluster.stored().size() + " batches, " + cluster.lostEntries + " lost, " + cluster.spills()
+                + " spills, acks "
                 + groups.stream().mapToInt(group -> group.acks).sum() + ", delivered in lanes "
                 + groups.stream().mapToInt(group -> group.inLanes).sum() + ", behind another "
                 + groups.get(1).behindInLanes;
         System.out.println(summary);
-assertThat(cluster.spills()).as(summary).isPositive();
+        assertThat(cluster.spills()).as(summary).isPositive();
         assertThat(groups.get(0).behindInLanes).as(summary).isZero();
         assertThat(groups.get(1).behindInLanes).as(summary).isPositive();
         assertThat(groups.get(0).inLanes).as(summary).isGreaterThan(100);

@@ -65,7 +65,7 @@ final class ModelCluster {
     private final Deque<ProposedEntry> failures = new ArrayDeque<>();
     private final List<StoredBatch> stored = new ArrayList<>();
     private final UnspilledReplica unspilled = new UnspilledReplica();
-private int committed;
+    private int committed;
     private int leading;
     private PartitionLeader leader;
     private long term = 1;
@@ -96,10 +96,10 @@ private int committed;
     }
 
     int spills() {
-return unspilled.spills;
-}
+        return unspilled.spills;
+    }
 
-long entries() {
+    long entries() {
         return committed;
     }
 
@@ -205,10 +205,10 @@ long entries() {
         assertThat(view.producers.size()).as("the stored producers").isEqualTo(kept.producers.size());
         assertThat(view.groups.size()).isEqualTo(kept.groups.size());
         while (unspilled.entries < committed) {
-Entry entry = log.get(unspilled.entries);
-unspilled.replay(entry.term(), entry.payload());
-}
-for (String name : kept.groups.names()) {
+            Entry entry = log.get(unspilled.entries);
+            unspilled.replay(entry.term(), entry.payload());
+        }
+        for (String name : kept.groups.names()) {
             ConsumerGroup ahead = view.groups.find(name, view.head.logStart());
             ConsumerGroup stored = kept.groups.find(name, 0);
             assertThat(ahead).isNotNull();
@@ -219,7 +219,7 @@ for (String name : kept.groups.names()) {
             assertThat(ahead.outstanding().within(0, Long.MAX_VALUE))
                     .as("the stored deliveries")
                     .isEqualTo(stored.outstanding().within(0, Long.MAX_VALUE));
-unspilled.compare(ahead);
+            unspilled.compare(ahead);
         }
     }
 

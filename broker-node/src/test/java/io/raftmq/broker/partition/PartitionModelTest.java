@@ -81,7 +81,7 @@ class PartitionModelTest {
         System.out.println(summary);
         assertThat(producers.acked()).as(summary).isGreaterThan(100);
         assertThat(cluster.refusals).as(summary).isPositive();
-assertThat(cluster.spills()).as(summary).isPositive();
+        assertThat(cluster.spills()).as(summary).isPositive();
         assertThat(producers.repeats).as(summary).isPositive();
     }
 }

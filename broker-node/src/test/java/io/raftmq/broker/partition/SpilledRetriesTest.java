@@ -1,12 +1,5 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.client.wire.proto.AckRequest;
-import io.raftmq.client.wire.proto.AckRun;
-import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
-import io.raftmq.client.wire.proto.CopyProgressRequest;
-import io.raftmq.client.wire.MessageTraits;
-import io.raftmq.client.wire.proto.ResetOffsetRequest;
-import io.raftmq.broker.partition.model.group.Run;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -15,13 +8,20 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LaneCounts;
+import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.GroupStory;
 import io.raftmq.broker.partition.query.Place;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MessageTraits;
+import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.AckRun;
+import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import io.raftmq.client.wire.proto.CopyProgressRequest;
 import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
@@ -112,9 +112,9 @@ class SpilledRetriesTest {
         p.produce(10);
         p.now += BACKOFF_MS;
         assertThat(offsets(receive(6))).containsExactly(0L, 2L, 4L, 200L, 201L, 202L);
-for (long offset : new long[] {6, 203, 8, 204}) {
-assertThat(offsets(receive(1))).containsExactly(offset);
-}
+        for (long offset : new long[] {6, 203, 8, 204}) {
+            assertThat(offsets(receive(1))).containsExactly(offset);
+        }
     }
 
     @Test
@@ -169,8 +169,11 @@ assertThat(offsets(receive(1))).containsExactly(offset);
         assertThat(story.place()).isEqualTo(Place.WAITING);
         assertThat(story.run().deadlineMs()).isEqualTo(p.now + BACKOFF_MS);
 
-        assertThat(p.committed(p.leader.decideRedeliver(GROUP, 4, new RedeliveryId(1, 1), p.now))).isTrue();
-        assertThat(receive(10)).extracting(Delivered::offset, Delivered::attempt).containsExactly(tuple(4L, 1));
+        assertThat(p.committed(p.leader.decideRedeliver(GROUP, 4, new RedeliveryId(1, 1), p.now)))
+                .isTrue();
+        assertThat(receive(10))
+                .extracting(Delivered::offset, Delivered::attempt)
+                .containsExactly(tuple(4L, 1));
         assertThat(p.ack(6, 1, first.get(6).leaseId())).isZero();
         assertThat(p.ack(0, 2_000, first.get(0).leaseId())).isEqualTo(ErrorCode.LEASE_EXPIRED.id());
         assertThat(p.machine.groups().shared(GROUP).outstanding()).isEqualTo(99);
@@ -199,12 +202,19 @@ assertThat(offsets(receive(1))).containsExactly(offset);
     @Test
     void aCloneTakesOverSpilledRetries() {
         failEverySecond(300);
-        p.committed(p.leader.decideCopy(CopyProgressRequest.newBuilder().setSource(GROUP).setTarget("copy").build(), 0, p.now));
+        p.committed(p.leader.decideCopy(
+                CopyProgressRequest.newBuilder()
+                        .setSource(GROUP)
+                        .setTarget("copy")
+                        .build(),
+                0,
+                p.now));
         restart();
         ConsumerGroup copy = new StateLoader(p.state).load().groups.find("copy", 0);
         assertThat(copy.cursor()).isEqualTo(600);
         assertThat(copy.outstanding().residentRuns()).isZero();
-        assertThat(copy.outstanding().due(p.now + BACKOFF_MS, 1_000).stream().map(Run::first)).isEqualTo(range(0, 300, 2));
+        assertThat(copy.outstanding().due(p.now + BACKOFF_MS, 1_000).stream().map(Run::first))
+                .isEqualTo(range(0, 300, 2));
     }
 
     @Test
@@ -214,7 +224,10 @@ assertThat(offsets(receive(1))).containsExactly(offset);
         assertThat(pins()).isEqualTo(6_000);
         // The reset is still in flight when the group spills again.
         p.produce(40);
-        ResetOffsetRequest reset = ResetOffsetRequest.newBuilder().setGroup(GROUP).setOffset(12_000).build();
+        ResetOffsetRequest reset = ResetOffsetRequest.newBuilder()
+                .setGroup(GROUP)
+                .setOffset(12_000)
+                .build();
         p.leader.decideResetOffset(reset, GroupMode.SHARED, 0, p.now);
         settle(receive(40), EVEN);
         assertThat(p.machine.groups().lags()).containsEntry(GROUP, 20L);
@@ -264,10 +277,11 @@ assertThat(offsets(receive(1))).containsExactly(offset);
 
     private void trimEverything() {
         boolean more = true;
-while (more) {
-more = p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now)).stoppedShort();
-}
-assertThat(p.machine.logStartOffset()).isEqualTo(p.machine.endOffset());
+        while (more) {
+            more = p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now))
+                    .stoppedShort();
+        }
+        assertThat(p.machine.logStartOffset()).isEqualTo(p.machine.endOffset());
     }
 
     private void restart() {
@@ -319,7 +333,10 @@ assertThat(p.machine.logStartOffset()).isEqualTo(p.machine.endOffset());
 
     private void settle(List<Delivered> delivered, LongPredicate fails) {
         AckRequest.Builder acks = AckRequest.newBuilder().setGroup(GROUP);
-        ChangeInvisibleRequest.Builder failures = ChangeInvisibleRequest.newBuilder().setGroup(GROUP).setFailed(true).setByPolicy(true);
+        ChangeInvisibleRequest.Builder failures = ChangeInvisibleRequest.newBuilder()
+                .setGroup(GROUP)
+                .setFailed(true)
+                .setByPolicy(true);
         for (Delivered message : delivered) {
             AckRun run = TestPartition.run(message.offset(), 1, message.leaseId());
             if (fails.test(message.offset())) {
@@ -332,7 +349,8 @@ assertThat(p.machine.logStartOffset()).isEqualTo(p.machine.endOffset());
             assertThat(p.committed(p.leader.decideAck(acks.build(), p.now))).allMatch(result -> result == 0);
         }
         if (failures.getRunsCount() > 0) {
-            assertThat(p.committed(p.leader.decideChangeInvisible(failures.build(), p.now))).allMatch(result -> result == 0);
+            assertThat(p.committed(p.leader.decideChangeInvisible(failures.build(), p.now)))
+                    .allMatch(result -> result == 0);
         }
     }
 

@@ -33,16 +33,23 @@ final class UnspilledReplica {
                 spills++;
             } else {
                 long time = state.head.groupTimeMs();
-                state.apply(record, new PartitionState.At(entries, term, time, entry.bodyPosition(), entry.bodyLength()), Changes.NONE);
+                state.apply(
+                        record,
+                        new PartitionState.At(entries, term, time, entry.bodyPosition(), entry.bodyLength()),
+                        Changes.NONE);
             }
         }
     }
 
     void compare(ConsumerGroup group) {
         ConsumerGroup expected = state.groups.find(group.name(), 0);
-        assertThat(messages(group)).as("the stored deliveries, against a replica that never spills").isEqualTo(messages(expected));
-        assertThat(group.outstanding().messages()).isEqualTo(expected.outstanding().messages());
-        assertThat(group.outstanding().nextDeadline()).isEqualTo(expected.outstanding().nextDeadline());
+        assertThat(messages(group))
+                .as("the stored deliveries, against a replica that never spills")
+                .isEqualTo(messages(expected));
+        assertThat(group.outstanding().messages())
+                .isEqualTo(expected.outstanding().messages());
+        assertThat(group.outstanding().nextDeadline())
+                .isEqualTo(expected.outstanding().nextDeadline());
         assertThat(group.lanes().counts()).isEqualTo(expected.lanes().counts());
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.meta.record.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.WireProbe;
@@ -26,6 +25,7 @@ import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.LeaderHeard;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
@@ -78,7 +78,8 @@ class PartitionRuntimeTest {
                 peer -> null,
                 (voters, near) -> voters.equals(Set.of(FakeGroup.SELF)) ? votersTimeMs : 0,
                 () -> stoppedNanos == 0 ? System.nanoTime() : stoppedNanos,
-                group -> GroupSettings.DEFAULT, () -> FeatureLevel.SUPPORTED);
+                group -> GroupSettings.DEFAULT,
+                () -> FeatureLevel.SUPPORTED);
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

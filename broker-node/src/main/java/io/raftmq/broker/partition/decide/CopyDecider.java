@@ -12,17 +12,22 @@ import io.raftmq.client.wire.proto.CopyProgressRequest;
 /** Copies of groups: one goes on from where another stands, or stood at a time. */
 final class CopyDecider {
     /** Runs that a copy takes over, in one record of about 2 MB. What is behind them counts as never delivered. */
-static final int MAX_RUNS = 100_000;
+    static final int MAX_RUNS = 100_000;
 
-private final Pipeline pipeline;
-private final SpillDecider spills;
-private final LimitWarnings warnings;
+    private final Pipeline pipeline;
+    private final SpillDecider spills;
+    private final LimitWarnings warnings;
     private final Checkpoints checkpoints;
     private final GroupOpener opener;
 
-    CopyDecider(Pipeline pipeline, Checkpoints checkpoints, GroupOpener opener, SpillDecider spills, LimitWarnings warnings) {
-this.spills = spills;
-this.warnings = warnings;
+    CopyDecider(
+            Pipeline pipeline,
+            Checkpoints checkpoints,
+            GroupOpener opener,
+            SpillDecider spills,
+            LimitWarnings warnings) {
+        this.spills = spills;
+        this.warnings = warnings;
         this.pipeline = pipeline;
         this.checkpoints = checkpoints;
         this.opener = opener;
@@ -48,9 +53,14 @@ this.warnings = warnings;
         }
         if (request.getAtMs() == 0 || request.getAtMs() >= time) {
             if (source.outstanding().runs() > MAX_RUNS) {
-warnings.warn("copy " + request.getTarget(), "consumer group " + request.getTarget() + " takes over the first " + MAX_RUNS + " of the " + source.outstanding().runs() + " outstanding runs of " + source.name() + "; it receives all later messages again, also those that were acked", time);
-}
-return put(request.getTarget(), version, new Found(time, GroupPicture.of(source, MAX_RUNS)), time);
+                warnings.warn(
+                        "copy " + request.getTarget(),
+                        "consumer group " + request.getTarget() + " takes over the first " + MAX_RUNS + " of the "
+                                + source.outstanding().runs() + " outstanding runs of " + source.name()
+                                + "; it receives all later messages again, also those that were acked",
+                        time);
+            }
+            return put(request.getTarget(), version, new Found(time, GroupPicture.of(source, MAX_RUNS)), time);
         }
         Found then = checkpoints.at(source.number(), request.getAtMs());
         if (then == null) {
@@ -66,9 +76,9 @@ return put(request.getTarget(), version, new Found(time, GroupPicture.of(source,
         PutGroup record = new PutGroup(target, version, found.picture());
         ProposedEntry entry = pipeline.append(record, time);
         ConsumerGroup made = opener.find(target);
-if (made != null) {
-spills.spill(made, time);
-}
+        if (made != null) {
+            spills.spill(made, time);
+        }
         long offset =
                 made == null ? -1 : Math.max(made.cursor(), found.picture().committed());
         return new Decision.Await<>(entry, new Copied(offset, found.atMs()));

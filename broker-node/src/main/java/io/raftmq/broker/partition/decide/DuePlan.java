@@ -30,7 +30,8 @@ final class DuePlan {
     }
 
     /** Takes these due runs of {@code group}. */
-void take(ConsumerGroup group, List<Run> due) { for (Run run : due) {
+    void take(ConsumerGroup group, List<Run> due) {
+        for (Run run : due) {
             if (run.lane() == 0) {
                 take(group, run.first(), run.end(), again);
             } else if (group.lanes().head(run.lane()) == run.first()) {

@@ -39,18 +39,20 @@ final class FailureDecider {
 
     private final Pipeline pipeline;
     private final DeadLetterDecider deadLetters;
-private final SpillDecider spills;
+    private final SpillDecider spills;
     private final Function<String, GroupSettings> settings;
     private final RetryCounts counts;
     private final Suspects suspects = new Suspects();
 
     FailureDecider(
             Pipeline pipeline,
-            DeadLetterDecider deadLetters, SpillDecider spills, Function<String, GroupSettings> settings,
+            DeadLetterDecider deadLetters,
+            SpillDecider spills,
+            Function<String, GroupSettings> settings,
             RetryCounts counts) {
         this.pipeline = pipeline;
         this.deadLetters = deadLetters;
-this.spills = spills;
+        this.spills = spills;
         this.settings = settings;
         this.counts = counts;
     }
@@ -74,7 +76,7 @@ this.spills = spills;
         parts.forEach(part -> counts.failed += part.count());
         suspects.clear(group.number(), parts);
         settle(group, parts, failure, time, (int) Math.max(0, nowMs - time));
-spills.spill(group, time);
+        spills.spill(group, time);
     }
 
     /**
@@ -92,7 +94,8 @@ spills.spill(group, time);
         Burial burial = new Burial(group);
         exhausted(group, time).forEach(burial::take);
         deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
-        return !group.outstanding().overdue(time, 1).isEmpty() || (!burial.dead.isEmpty() && !exhausted(group, time).isEmpty());
+        return !group.outstanding().overdue(time, 1).isEmpty()
+                || (!burial.dead.isEmpty() && !exhausted(group, time).isEmpty());
     }
 
     /** Runs that are due next and have no attempt left: the limit was lowered, or too many failed at once. */

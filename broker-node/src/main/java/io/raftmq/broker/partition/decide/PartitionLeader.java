@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.meta.record.FeatureLevel;
-import java.util.function.IntSupplier;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -39,10 +37,12 @@ import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.StateReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +84,8 @@ public final class PartitionLeader {
     private final TimerDecider timers;
     private final CarryDecider carry;
     private final RedeliverDecider redeliver;
-private final SpillDecider spills;
-private final LimitWarnings warnings = new LimitWarnings();
+    private final SpillDecider spills;
+    private final LimitWarnings warnings = new LimitWarnings();
 
     public PartitionLeader(
             Pipeline pipeline,
@@ -93,7 +93,8 @@ private final LimitWarnings warnings = new LimitWarnings();
             QueueIndex queue,
             StateReader reader,
             Checkpoints checkpoints,
-            Function<String, GroupSettings> settings, IntSupplier featureLevel) {
+            Function<String, GroupSettings> settings,
+            IntSupplier featureLevel) {
         this.pipeline = pipeline;
         opener = new GroupOpener(pipeline);
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
@@ -103,7 +104,7 @@ private final LimitWarnings warnings = new LimitWarnings();
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
         spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
-failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
+        failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
         receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
@@ -404,7 +405,7 @@ failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         }
         long time = pipeline.time(nowMs);
         spills.releaseDiscarded(time);
-for (ConsumerGroup known : pipeline.view().groups.all()) {
+        for (ConsumerGroup known : pipeline.view().groups.all()) {
             boolean letters = known.deadLetters().held() > 0;
             if (letters || known.outstanding().nextDeadline() <= time) {
                 ConsumerGroup group = opener.find(known.name());
@@ -426,7 +427,11 @@ for (ConsumerGroup known : pipeline.view().groups.all()) {
         }
         for (ConsumerGroup group : pipeline.view().groups.all()) {
             if (group.deadLetters().held() > 0 || group.outstanding().messages() > 0) {
-                return true; } } return pipeline.view().spillRows.hasDiscarded(); }
+                return true;
+            }
+        }
+        return pipeline.view().spillRows.hasDiscarded();
+    }
 
     /**
      * Makes dead letters of {@code group} outstanding messages again, at once and as if never delivered; answers how many of

@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import java.util.ArrayList;
-import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.format.EntryFormat;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
@@ -45,8 +43,8 @@ final class ReceiveDecider {
     private final MessagePlaces places;
     private final FailureDecider failures;
     private final ExpiryDecider expiry;
-private final SpillDecider spills;
-private final LimitWarnings warnings;
+    private final SpillDecider spills;
+    private final LimitWarnings warnings;
     /** Nothing is leased before; group time, ms. */
     private long restsUntilMs;
 
@@ -57,9 +55,11 @@ private final LimitWarnings warnings;
             GroupOpener opener,
             MessagePlaces places,
             FailureDecider failures,
-            ExpiryDecider expiry, SpillDecider spills, LimitWarnings warnings) {
-this.spills = spills;
-this.warnings = warnings;
+            ExpiryDecider expiry,
+            SpillDecider spills,
+            LimitWarnings warnings) {
+        this.spills = spills;
+        this.warnings = warnings;
         this.places = places;
         this.failures = failures;
         this.expiry = expiry;
@@ -141,7 +141,11 @@ this.warnings = warnings;
         DuePlan due = new DuePlan(places, queue, delivery, budget);
         if (!failures.sweep(group, time)) {
             boolean newToo = !request.getWatch() && group.cursor() < from.end() && roomInTable(group) > 0;
-due.take(group, newToo ? spills.dueShare(group, time, budget.messagesLeft()) : spills.due(group, time, budget.messagesLeft()));
+            due.take(
+                    group,
+                    newToo
+                            ? spills.dueShare(group, time, budget.messagesLeft())
+                            : spills.due(group, time, budget.messagesLeft()));
         }
         if (!due.gone().isEmpty()) {
             pipeline.append(new Ack(group.number(), LeaseDecider.relative(due.gone(), group.cursor())), time);
@@ -163,9 +167,7 @@ due.take(group, newToo ? spills.dueShare(group, time, budget.messagesLeft()) : s
         entry = entry == null ? leasing.last() : entry;
         if (entry == null) {
             boolean heldBack = group.cursor() < from.end() || group.spilled().nextDeadline() <= time;
-return heldBack && roomInTable(group) <= 0
-                    ? tableFull(group, time)
-                    : answer(Received.NOTHING, waitFor);
+            return heldBack && roomInTable(group) <= 0 ? tableFull(group, time) : answer(Received.NOTHING, waitFor);
         }
         long expired = sum(due.expired()) + fresh.expired();
         List<Long> suspects = failures.suspects().among(group.number(), leasing.leases());
@@ -249,13 +251,17 @@ return heldBack && roomInTable(group) <= 0
     private Decision<Received> tableFull(ConsumerGroup group, long time) {
         long untilVisible = group.outstanding().nextDeadline() - time;
         long parked = group.lanes().counts().parked() - group.spilled().counts().parked();
-        String text = "consumer group " + group.name() + " has " + group.outstanding().residentMessages() + " messages in "
+        String text = "consumer group " + group.name() + " has "
+                + group.outstanding().residentMessages() + " messages in "
                 + group.outstanding().residentRuns()
                 + " runs that are unacked, or waiting behind unacked messages of their message groups (" + parked
                 + "); ack some to receive more"
-                + (spills.isAllowed() ? "" : ". Waiting retries count until the cluster's feature level is raised to 3");
+                + (spills.isAllowed()
+                        ? ""
+                        : ". Waiting retries count until the cluster's feature level is raised to 3");
         warnings.warn("full " + group.number(), text, time);
-        return new Decision.Refused<>(ErrorCode.BUSY, text, (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));
+        return new Decision.Refused<>(
+                ErrorCode.BUSY, text, (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));
     }
 
     private static Decision<Received> answer(Received received, @Nullable ProposedEntry waitFor) {

@@ -128,7 +128,8 @@ final class RedeliverDecider {
         if (group.outstanding().residentMessages() >= pipeline.limits().maxOutstandingMessages()) {
             return refuse(
                     ErrorCode.BUSY,
-                    "group " + group.name() + " has " + group.outstanding().residentMessages() + " messages outstanding",
+                    "group " + group.name() + " has " + group.outstanding().residentMessages()
+                            + " messages outstanding",
                     FULL_RETRY_MS);
         }
         Redeliver record = new Redeliver(group.number(), id, offset, letter);

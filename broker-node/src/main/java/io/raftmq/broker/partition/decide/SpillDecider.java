@@ -1,8 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -10,7 +7,10 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.OutstandingTable;
 import io.raftmq.broker.partition.model.group.Run;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,8 +31,8 @@ final class SpillDecider {
     private final Pipeline pipeline;
     private final BooleanSupplier allowed;
 
-/** Groups whose next receive of an odd size gives the odd message to first delivery. */
-private final Set<Integer> newMessageNext = new HashSet<>();
+    /** Groups whose next receive of an odd size gives the odd message to first delivery. */
+    private final Set<Integer> newMessageNext = new HashSet<>();
 
     /** @param allowed whether every node can replay spills */
     SpillDecider(Pipeline pipeline, BooleanSupplier allowed) {

@@ -43,7 +43,8 @@ final class TrimDecider {
         }
         long possible = keeper.keep(queue, start, target, time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
-        return new Decision.Await<>(pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));
+        return new Decision.Await<>(
+                pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));
     }
 
     private long target(Retention retention, long time) {

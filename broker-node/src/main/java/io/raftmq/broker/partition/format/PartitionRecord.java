@@ -32,7 +32,7 @@ public sealed interface PartitionRecord
                 DeadLetterRecord,
                 ModeRecord,
                 StoryRecord,
-SpillRecord,
+                SpillRecord,
                 HeldRecord,
                 LaneRecord,
                 TransactionRecord {

@@ -78,9 +78,9 @@ public final class RecordCodec {
             return DeadLetterCodec.write(r, to);
         }
         if (record instanceof SpillRecord r) {
-return SpillCodec.write(r, to);
-}
-if (record instanceof StoryRecord r) {
+            return SpillCodec.write(r, to);
+        }
+        if (record instanceof StoryRecord r) {
             return StoryCodec.write(r, to);
         }
         if (record instanceof ModeRecord r) {
@@ -152,8 +152,8 @@ if (record instanceof StoryRecord r) {
             case RecordType.RESEND -> DeadLetterCodec.readResend(from);
             case RecordType.DROP_LETTERS -> DeadLetterCodec.readDrop(from);
             case RecordType.SPILL -> SpillCodec.readSpill(from);
-case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
-case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
+            case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
+            case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);
             default ->
                 throw new UnreadableEntryException(

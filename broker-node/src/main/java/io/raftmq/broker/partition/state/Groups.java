@@ -24,17 +24,17 @@ public final class Groups {
     private final Map<String, ConsumerGroup> byName = new HashMap<>();
     private final Set<Integer> deleted = new HashSet<>();
     final SpillRows spillRows;
-private int size;
+    private int size;
 
     /** The applied groups, none yet. */
     Groups(StateOverlay state) {
-spillRows = new SpillRows(state);
-applied = null;
+        spillRows = new SpillRows(state);
+        applied = null;
     }
 
     /** A leader's own. */
     Groups(Groups applied, StateOverlay state) {
-spillRows = new SpillRows(state);
+        spillRows = new SpillRows(state);
         this.applied = applied;
         size = applied.size;
     }
@@ -126,7 +126,7 @@ spillRows = new SpillRows(state);
     }
 
     private void put(ConsumerGroup group) {
-group.spilled().attach(spillRows);
+        group.spilled().attach(spillRows);
         byNumber.put(group.number(), group);
         byName.put(group.name(), group);
     }

@@ -22,6 +22,8 @@ import io.raftmq.broker.partition.format.PartitionRecord.SkipLeases;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
+import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
+import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -44,8 +46,6 @@ import io.raftmq.broker.partition.model.transaction.Transactions;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
-import io.raftmq.broker.partition.format.SpillRecord.Spill;
-import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,7 @@ public final class PartitionState {
     public final StateOverlay overlay;
 
     public final HeldTables heldTables;
-public final SpillRows spillRows;
+    public final SpillRows spillRows;
     public final Claims claims;
     public final KeyedMessages keyed;
     public final HeldMessages held;
@@ -95,7 +95,7 @@ public final SpillRows spillRows;
         this.head = head;
         this.producers = producers;
         this.groups = groups;
-spillRows = groups.spillRows;
+        spillRows = groups.spillRows;
         this.overlay = overlay;
         this.heldTables = new HeldTables(overlay);
         this.held = new HeldMessages(heldTables, head.held());
@@ -108,10 +108,12 @@ spillRows = groups.spillRows;
     /** The state as it will be once everything proposed on top of {@code applied} is applied; nothing yet. */
     public static PartitionState ahead(PartitionState applied, PartitionLimits limits) {
         StateOverlay overlay = applied.overlay.ahead();
-PartitionState ahead = new PartitionState(
+        PartitionState ahead = new PartitionState(
                 applied.head.copy(),
                 new Producers.Proposed(applied.producers),
-                new Groups(applied.groups, overlay), applied.members.ahead(), overlay,
+                new Groups(applied.groups, overlay),
+                applied.members.ahead(),
+                overlay,
                 new ProposedTransactions(applied.transactions),
                 applied.claims.ahead(),
                 applied.keyed.ahead(),
@@ -188,10 +190,10 @@ PartitionState ahead = new PartitionState(
         } else if (record instanceof Fail r) {
             leases.fail(r, at, changes);
         } else if (record instanceof Spill r) {
-leases.spill(r, changes);
-} else if (record instanceof ReleaseDiscarded r) {
-deadLetters.releaseDiscarded(r.places());
-} else if (record instanceof StoryRecord r) {
+            leases.spill(r, changes);
+        } else if (record instanceof ReleaseDiscarded r) {
+            deadLetters.releaseDiscarded(r.places());
+        } else if (record instanceof StoryRecord r) {
             new StoryReplay(this, deadLetters, story).apply(r, at, changes);
         } else if (record instanceof CommitOffset r) {
             commit(r, at, changes);
@@ -323,8 +325,8 @@ deadLetters.releaseDiscarded(r.places());
     }
 
     private void remove(ConsumerGroup group, Changes changes) {
-group.spilled().clear();
-spillRows.removeCounts(group.number());
+        group.spilled().clear();
+        spillRows.removeCounts(group.number());
         deadLetters.releaseAll(group, changes);
         groups.remove(group);
         members.removeAll(group.number(), changes);

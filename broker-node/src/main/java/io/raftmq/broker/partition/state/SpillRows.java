@@ -84,7 +84,9 @@ public final class SpillRows implements SpillStore {
 
     @Override
     public void putLane(SpillId id, long lane, List<Run> runs) {
-        state.put(LANE.key(id, lane), SpillLayout.offsets(runs.stream().map(Run::first).toList()));
+        state.put(
+                LANE.key(id, lane),
+                SpillLayout.offsets(runs.stream().map(Run::first).toList()));
     }
 
     @Override
@@ -150,7 +152,9 @@ public final class SpillRows implements SpillStore {
         if (places.size() < most) {
             state.delete(DISCARDED.key(id));
         } else {
-            state.put(DISCARDED.key(id), SpillLayout.offsets(List.of(places.get(most - 1).end())));
+            state.put(
+                    DISCARDED.key(id),
+                    SpillLayout.offsets(List.of(places.get(most - 1).end())));
         }
         return places;
     }
@@ -158,7 +162,8 @@ public final class SpillRows implements SpillStore {
     private @Nullable Discarded firstDiscarded() {
         List<Discarded> found = new ArrayList<>();
         state.scan(DISCARDED.key(new SpillId(0, 0)), DISCARDED.end(), (key, value) -> {
-            found.add(new Discarded(SpillLayout.idOf(key), SpillLayout.offsets(value).get(0)));
+            found.add(new Discarded(
+                    SpillLayout.idOf(key), SpillLayout.offsets(value).get(0)));
             return false;
         });
         return found.isEmpty() ? null : found.get(0);

@@ -1,8 +1,8 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.MemberState;
+import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.StateValues;
 import io.raftmq.broker.partition.format.StoryLayout;
@@ -46,10 +46,12 @@ public final class StateLoader {
         Redeliveries redeliveries = new Redeliveries();
         StoryLayout.load(from, members, redeliveries);
         StateOverlay overlay = new StateOverlay(from);
-return new PartitionState(
+        return new PartitionState(
                 head == null ? new PartitionHead() : PartitionHead.decode(head),
                 producers(),
-                groups(overlay), MemberState.load(from), overlay,
+                groups(overlay),
+                MemberState.load(from),
+                overlay,
                 TransactionValues.load(from),
                 Claims.load(from),
                 KeyedMessages.load(from),
@@ -69,7 +71,8 @@ return new PartitionState(
         return producers;
     }
 
-    private Groups groups(StateOverlay overlay) { Groups groups = new Groups(overlay);
+    private Groups groups(StateOverlay overlay) {
+        Groups groups = new Groups(overlay);
         from.scan(StateKeys.group(0), StateKeys.groupEnd(), (key, value) -> {
             groups.add(StateValues.group(StateKeys.groupOf(key), value));
             return true;
@@ -87,7 +90,7 @@ return new PartitionState(
             return true;
         });
         DeadLetterLayout.load(from, number -> owner(groups, number));
-SpillLayout.load(from, number -> owner(groups, number));
+        SpillLayout.load(from, number -> owner(groups, number));
         return groups;
     }
 

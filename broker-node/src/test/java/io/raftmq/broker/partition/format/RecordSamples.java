@@ -115,8 +115,8 @@ public final class RecordSamples {
             new DedupeRecord.SkipKeyed(7, 1, 40, 3),
             new DedupeRecord.DropKeys(List.of(new Due(KEY, TIME))),
             new SpillRecord.Spill(3, RANGES),
-new SpillRecord.ReleaseDiscarded(5_000),
-new StoryRecord.NameMember("member"),
+            new SpillRecord.ReleaseDiscarded(5_000),
+            new StoryRecord.NameMember("member"),
             new StoryRecord.Redeliver(3, new RedeliveryId(-5, 6), 1L << 40, null),
             new StoryRecord.Redeliver(3, new RedeliveryId(5, -6), 7, LETTER));
 

@@ -19,7 +19,7 @@ public final class ConsumerGroup {
     private final int number;
     private final String name;
     private final SpilledTable spilled;
-private final OutstandingTable table;
+    private final OutstandingTable table;
     private final Cursors cursors;
     private final KeptTable kept;
     private final DeadLetterCounts deadLetters;
@@ -39,7 +39,7 @@ private final OutstandingTable table;
         this.name = name;
         this.leaseFloor = leaseFloor;
         spilled = new SpilledTable(number);
-table = new OutstandingTable(spilled);
+        table = new OutstandingTable(spilled);
         cursors = new Cursors(NOT_STARTED);
         kept = new KeptTable(spilled);
         deadLetters = new DeadLetterCounts();
@@ -53,7 +53,7 @@ table = new OutstandingTable(spilled);
         committed = original.committed;
         committedMs = original.committedMs;
         spilled = original.spilled.copy();
-table = original.table.copy(spilled);
+        table = original.table.copy(spilled);
         cursors = original.cursors.copy();
         kept = original.kept.copy(spilled);
         deadLetters = original.deadLetters.copy();
@@ -138,7 +138,11 @@ table = original.table.copy(spilled);
             return null;
         }
         Run oldest = table.first();
-        return new SharedProgress(cursor(), (int) Math.min(Integer.MAX_VALUE, table.messages()), (int) Math.min(Integer.MAX_VALUE, table.runs()), oldest == null ? -1 : oldest.first());
+        return new SharedProgress(
+                cursor(),
+                (int) Math.min(Integer.MAX_VALUE, table.messages()),
+                (int) Math.min(Integer.MAX_VALUE, table.runs()),
+                oldest == null ? -1 : oldest.first());
     }
 
     /** Restores what was stored. */
@@ -182,7 +186,7 @@ table = original.table.copy(spilled);
     /** Puts the cursor at {@code offset}, forgets what was outstanding, and voids all leases below {@code newLeaseFloor}. */
     public void startAt(long offset, long newLeaseFloor, GroupChanges changes) {
         spilled.clear();
-table.cut(Long.MIN_VALUE, Long.MAX_VALUE, change(changes));
+        table.cut(Long.MIN_VALUE, Long.MAX_VALUE, change(changes));
         cursors.setAll(offset);
         changes.priorityCursorsChanged(this);
         leaseFloor = Math.max(leaseFloor, newLeaseFloor);

@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.model.group;
 
-import java.util.Comparator;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,7 +51,8 @@ final class KeptTable {
 
     private List<Kept> residentOverlapping(long from, long to) {
         Kept reaching = residentFloor(from);
-        return new ArrayList<>(byOffset.subMap(reaching == null ? from : reaching.first(), true, to, false).values());
+        return new ArrayList<>(byOffset.subMap(reaching == null ? from : reaching.first(), true, to, false)
+                .values());
     }
 
     /** Adds a part that overlaps none. */

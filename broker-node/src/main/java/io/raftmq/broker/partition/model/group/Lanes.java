@@ -1,13 +1,13 @@
 package io.raftmq.broker.partition.model.group;
 
-import java.util.Iterator;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lanes {
     private final OutstandingTable table;
-private final SpilledTable spilled;
+    private final SpilledTable spilled;
     private final Map<Long, TreeSet<Long>> firsts = new HashMap<>();
     private Set<Long> touched = new LinkedHashSet<>();
     private int parkedMessages;
     private int failedHeads;
 
     Lanes(OutstandingTable table, SpilledTable spilled) {
-this.spilled = spilled;
+        this.spilled = spilled;
         this.table = table;
     }
 
@@ -83,7 +83,9 @@ this.spilled = spilled;
     /** Whether the lane is resident and no longer than this. */
     public boolean fits(long lane, int maxRuns, int maxMessages) {
         TreeSet<Long> ofLane = firsts.get(lane);
-        return ofLane != null && ofLane.size() <= maxRuns && residentRuns(lane).stream().mapToLong(Run::count).sum() <= maxMessages;
+        return ofLane != null
+                && ofLane.size() <= maxRuns
+                && residentRuns(lane).stream().mapToLong(Run::count).sum() <= maxMessages;
     }
 
     /** What an operator wants to know. */
@@ -108,7 +110,9 @@ this.spilled = spilled;
         TreeSet<Long> ofLane = firsts.get(lane);
         Iterator<Run> runs = ofLane == null
                 ? spilled.lane(lane).iterator()
-                : ofLane.tailSet(Objects.requireNonNullElse(ofLane.floor(offset), Long.MAX_VALUE), true).stream().map(this::run).iterator();
+                : ofLane.tailSet(Objects.requireNonNullElse(ofLane.floor(offset), Long.MAX_VALUE), true).stream()
+                        .map(this::run)
+                        .iterator();
         int left = most;
         while (runs.hasNext()) {
             Run run = runs.next();

@@ -124,7 +124,7 @@ public final class OutstandingTable {
                 break;
             }
             come.add(run);
-found += run.count();
+            found += run.count();
         }
         return come;
     }
@@ -265,7 +265,11 @@ found += run.count();
 
     private void insert(Run run) {
         byOffset.put(run.first(), run);
-        if (run.leased()) { leased.add(run); } else if (!run.isParked()) { waiting.add(run); }
+        if (run.leased()) {
+            leased.add(run);
+        } else if (!run.isParked()) {
+            waiting.add(run);
+        }
         messages += run.count();
         lanes.added(run);
     }
