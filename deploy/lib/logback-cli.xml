@@ -4,7 +4,7 @@
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n</pattern>
+      <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %replace(%msg){'\p{Cc}','?'}%n</pattern>
     </encoder>
   </appender>
   <logger name="io.raftmq" level="DEBUG"/>

@@ -93,7 +93,7 @@ public interface Admin {
      *
      * @return the new offset of each partition
      * @throws RaftMqException UNKNOWN_GROUP, as with every reset, if the group has had no consumer yet: its first one begins where
-     *     its own options say
+     *     its own options say; INVALID_ARGUMENT if it does not subscribe to the topic, or the time is more than 5 minutes ahead
      */
     Map<TopicPartition, Long> resetOffset(String group, String topic, StartFrom to);
 
@@ -102,6 +102,7 @@ public interface Admin {
      * go on from there by themselves.
      *
      * @return the new offset: another than the given one if that is not retained
+     * @throws RaftMqException OFFSET_OUT_OF_RANGE if the offset is beyond the end and looks like a timestamp or a date
      */
     long resetOffset(String group, TopicPartition partition, long offset);
 
@@ -113,6 +114,24 @@ public interface Admin {
     long resetOffset(String group, TopicPartition partition, StartFrom to);
 
     /**
+     * What {@link #resetOffset(String, String, StartFrom)} would do now, with the same refusals. Changes nothing. For
+     * {@link #skipBacklog}, pass {@link StartFrom#latest()}.
+     */
+    default List<OffsetMove> previewReset(String group, String topic, StartFrom to) {
+        throw new UnsupportedOperationException("previewReset");
+    }
+
+    /** What {@link #resetOffset(String, TopicPartition, StartFrom)} would do now. Changes nothing. */
+    default OffsetMove previewReset(String group, TopicPartition partition, StartFrom to) {
+        throw new UnsupportedOperationException("previewReset");
+    }
+
+    /** What {@link #resetOffset(String, TopicPartition, long)} would do now. Changes nothing. */
+    default OffsetMove previewReset(String group, TopicPartition partition, long offset) {
+        throw new UnsupportedOperationException("previewReset");
+    }
+
+    /**
      * Skips everything the group has not consumed of a topic; the same as a reset to the latest.
      *
      * @return the new offset of each partition
@@ -122,10 +141,11 @@ public interface Admin {
     /**
      * Makes a group that goes on from where another one stands, in every partition that it subscribes to: with its cursor
      * and its outstanding messages, leased ones as handed back. The partitions are copied one after the other, each as it
-     * is at that moment; repeat the call if it fails in between.
+     * is at that moment; repeat the call if it fails in between: until a member has joined the copy, a repeat copies the
+     * missing partitions and leaves the others alone. The copy gets the source's settings unless it was given its own before.
      *
      * @param target a name that no group has
-     * @throws RaftMqException UNKNOWN_GROUP, GROUP_EXISTS, WRONG_GROUP_MODE for broadcast groups
+     * @throws RaftMqException UNKNOWN_GROUP, GROUP_EXISTS (whether its consumers run or not), WRONG_GROUP_MODE for broadcast groups
      */
     List<GroupCopy> cloneGroup(String source, String target);
 
@@ -134,7 +154,8 @@ public interface Admin {
      * had moved. So the copy repeats at most what the source did within that minute, and skips nothing. Known for three
      * days back.
      *
-     * @throws RaftMqException OFFSET_OUT_OF_RANGE if it is not known (any more) where the source stood then
+     * @throws RaftMqException OFFSET_OUT_OF_RANGE if it is not known (any more) where the source stood then; no group is
+     *     created in that case
      */
     List<GroupCopy> forkGroup(String source, String target, Instant at);
 

@@ -2,6 +2,8 @@ package io.raftmq.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +12,50 @@ import org.jspecify.annotations.Nullable;
  */
 final class Checks {
     private static final int MAX_NAME = 127;
+    private static final long SECONDS_TO_YEAR_10000 = 253_402_300_800L;
 
     /** Messages mostly name the topic of the one before. Unguarded: whatever a thread finds here has passed. */
     private static @Nullable String lastName;
 
     private Checks() {}
+
+    static <T> T notNull(@Nullable T value, String name) {
+        if (value == null) {
+            throw new NullPointerException(name + " must not be null");
+        }
+        return value;
+    }
+
+    /** Catches milliseconds that were taken for seconds, and times that do not fit into milliseconds. */
+    static void startFrom(StartFrom value) {
+        Instant time = notNull(value, "startFrom").time();
+        if (time != null && Math.abs(time.getEpochSecond()) > SECONDS_TO_YEAR_10000) {
+            throw new IllegalArgumentException(
+                    "startFrom is " + time
+                            + ", thousands of years away: use Instant.ofEpochMilli for milliseconds, or StartFrom.earliest() or latest()");
+        }
+    }
+
+    /** The id of a broadcast group's member, as brokers accept it. */
+    static void member(@Nullable String value) {
+        if (value != null && !value.matches("[ -~]{1,255}")) {
+            throw new IllegalArgumentException(
+                    "a member id must be 1 to 255 printable ASCII characters, unlike '" + shortened(value) + "'");
+        }
+    }
+
+    /** Adds a subscription. A second filter for a topic replaces the first, which callers rarely intend. */
+    static void subscribe(Map<String, String> subscriptions, String topic, String filter) {
+        String replaced = subscriptions.put(notNull(topic, "topic"), notNull(filter, "the filter of topic " + topic));
+        if (replaced != null && !replaced.equals(filter) && !replaced.equals("*")) {
+            System.getLogger(Filter.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            Escapes.line(
+                                    "topic " + topic + " is subscribed to twice: filter [" + filter + "] replaces ["
+                                            + replaced + "]. To receive both, write one filter, as in: a || b"));
+        }
+    }
 
     /** @param rule a constant */
     static void require(boolean holds, String rule) {
@@ -28,7 +69,7 @@ final class Checks {
     }
 
     static void positive(Duration value, String name) {
-        if (value.isNegative() || value.isZero()) {
+        if (notNull(value, name).isNegative() || value.isZero()) {
             throw broken(name + " must be positive, not " + value);
         }
     }
@@ -46,14 +87,14 @@ final class Checks {
     }
 
     static void between(Duration value, Duration least, Duration most, String name) {
-        if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
+        if (notNull(value, name).compareTo(least) < 0 || value.compareTo(most) > 0) {
             throw broken(name + " must be " + least + " to " + most + ", not " + value);
         }
     }
 
     /** A topic or group name: what the brokers accept, refused here already. */
     static void name(String value, String what) {
-        if (value.equals(lastName)) {
+        if (notNull(value, what).equals(lastName)) {
             return;
         }
         if (!isName(value) || value.equals(".") || value.equals("..")) {
@@ -80,7 +121,7 @@ final class Checks {
 
     /** A topic, or a group's dead letters in one: {@code %DLQ%GROUP/TOPIC}. */
     static void topicOrDeadLetters(String value) {
-        int between = value.startsWith("%DLQ%") ? value.indexOf('/') : -1;
+        int between = notNull(value, "topic").startsWith("%DLQ%") ? value.indexOf('/') : -1;
         if (between >= 0) {
             name(value.substring("%DLQ%".length(), between), "group");
         }
@@ -88,7 +129,7 @@ final class Checks {
     }
 
     static void utf8AtMost(String value, int bytes, String name) {
-        if (value.length() > bytes || value.getBytes(StandardCharsets.UTF_8).length > bytes) {
+        if (notNull(value, name).length() > bytes || value.getBytes(StandardCharsets.UTF_8).length > bytes) {
             throw broken(name + " must be at most " + bytes + " bytes");
         }
     }
@@ -102,6 +143,6 @@ final class Checks {
     }
 
     private static String shortened(String value) {
-        return value.length() <= 40 ? value : value.substring(0, 40) + "...";
+        return Escapes.line(value.length() <= 40 ? value : value.substring(0, 40) + "...");
     }
 }

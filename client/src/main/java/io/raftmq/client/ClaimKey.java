@@ -15,4 +15,9 @@ public record ClaimKey(String topic, String group, String key) {
         Checks.require(!key.isEmpty(), "key must not be empty");
         Checks.utf8AtMost(key, 1_024, "key");
     }
+
+    @Override
+    public String toString() {
+        return "ClaimKey[topic=" + topic + ", group=" + group + ", key=" + Escapes.line(key) + "]";
+    }
 }

@@ -78,7 +78,9 @@ public record ClientOptions(
         bootstrap = List.copyOf(bootstrap);
         Checks.require(!bootstrap.isEmpty(), "bootstrap must name at least one node");
         bootstrap.forEach(Checks::hostAndPort);
-        Checks.require(!clientId.isEmpty() && clientId.length() <= 255, "clientId must have 1 to 255 characters");
+        Checks.require(
+                !Checks.notNull(clientId, "clientId").isEmpty() && clientId.length() <= 255,
+                "clientId must have 1 to 255 characters");
         Checks.positive(connectTimeout, "connectTimeout");
         Checks.positive(requestTimeout, "requestTimeout");
         Checks.positive(adminTimeout, "adminTimeout");

@@ -28,27 +28,27 @@ public record DeadLetterFilter(
     }
 
     public DeadLetterFilter withTopic(String value) {
-        return new DeadLetterFilter(value, messageId, key, tag, from, until);
+        return new DeadLetterFilter(Checks.notNull(value, "topic"), messageId, key, tag, from, until);
     }
 
     public DeadLetterFilter withMessageId(MessageId value) {
-        return new DeadLetterFilter(topic, value, key, tag, from, until);
+        return new DeadLetterFilter(topic, Checks.notNull(value, "messageId"), key, tag, from, until);
     }
 
     public DeadLetterFilter withKey(String value) {
-        return new DeadLetterFilter(topic, messageId, value, tag, from, until);
+        return new DeadLetterFilter(topic, messageId, Checks.notNull(value, "key"), tag, from, until);
     }
 
     public DeadLetterFilter withTag(String value) {
-        return new DeadLetterFilter(topic, messageId, key, value, from, until);
+        return new DeadLetterFilter(topic, messageId, key, Checks.notNull(value, "tag"), from, until);
     }
 
     public DeadLetterFilter withFrom(Instant value) {
-        return new DeadLetterFilter(topic, messageId, key, tag, value, until);
+        return new DeadLetterFilter(topic, messageId, key, tag, Checks.notNull(value, "from"), until);
     }
 
     public DeadLetterFilter withUntil(Instant value) {
-        return new DeadLetterFilter(topic, messageId, key, tag, from, value);
+        return new DeadLetterFilter(topic, messageId, key, tag, from, Checks.notNull(value, "until"));
     }
 
     /** Whether it takes the message itself to tell. */

@@ -41,6 +41,7 @@ public record GroupDescription(
      * @param endOffset the offset that the next message will get
      * @param outstanding shared mode: delivered and not acked
      * @param oldestOutstanding its offset, -1 if there is none
+     * @param filtered messages that the group's filter dropped since the partition's current leader took over
      */
     public record Progress(
             TopicPartition partition,
@@ -48,7 +49,19 @@ public record GroupDescription(
             long logStartOffset,
             long endOffset,
             long outstanding,
-            long oldestOutstanding) {
+            long oldestOutstanding,
+            long filtered) {
+
+        /** With nothing filtered. */
+        public Progress(
+                TopicPartition partition,
+                long offset,
+                long logStartOffset,
+                long endOffset,
+                long outstanding,
+                long oldestOutstanding) {
+            this(partition, offset, logStartOffset, endOffset, outstanding, oldestOutstanding, 0);
+        }
 
         /** Messages not yet consumed, those outstanding among them. */
         public long lag() {

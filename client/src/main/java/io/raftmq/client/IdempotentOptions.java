@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the consumer group; two groups process the same key apart
  * @param key what a message is recognised by; null for a message that is to be processed whenever it comes. No default:
- *     see {@link #byMessageId}, {@link #byKey} and {@link #byProperty} for what each of them recognises
+ *     see {@link #byMessageId}, {@link #byKey} and {@link #byProperty} for what each of them recognises. An empty key
+ *     stands for the message's id, and one above 1,024 bytes is claimed by its SHA-256 hash
  * @param lease how long a claim outlives a consumer that died, 1 s to 12 h; renewed while the listener runs; default 30 s
  * @param kept how long it is remembered that a key was processed, 1 s to 7 days; default 1 h
  * @param waiting how long a delivery waits while another of the same key is processed, before it is left for a later attempt;
@@ -58,6 +59,7 @@ public record IdempotentOptions(
 
     /** Recognises messages by a property, however often they were sent; one that lacks it by its id. */
     public static IdempotentOptions byProperty(String group, String name) {
+        Checks.notNull(name, "a property's name");
         return byMessageId(group)
                 .withKey(message ->
                         message.properties().getOrDefault(name, message.id().toString()));

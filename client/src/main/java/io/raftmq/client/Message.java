@@ -182,7 +182,8 @@ public final class Message {
 
     @Override
     public String toString() {
-        return "Message[topic=" + topic + ", body=" + body.length + " bytes, tag=" + tag + ", keys=" + keys + "]";
+        return "Message[topic=" + topic + ", body=" + body.length + " bytes, tag=" + Escapes.line(tag) + ", keys="
+                + Escapes.line(keys) + "]";
     }
 
     /** Collects a message; not thread-safe. */
@@ -208,13 +209,13 @@ public final class Message {
 
         /** The content; default empty. The array is not copied. */
         public Builder body(byte[] value) {
-            body = value;
+            body = Checks.notNull(value, "body");
             return this;
         }
 
         /** The content, as UTF-8. */
         public Builder body(String value) {
-            return body(value.getBytes(StandardCharsets.UTF_8));
+            return body(Checks.notNull(value, "body").getBytes(StandardCharsets.UTF_8));
         }
 
         public Builder tag(@Nullable String value) {
@@ -233,12 +234,16 @@ public final class Message {
             if (keys.isEmpty()) {
                 keys = new ArrayList<>(2);
             }
-            keys.add(value);
+            keys.add(Checks.notNull(value, "key"));
             return this;
         }
 
-        /** Sets a property. */
+        /** Sets a property. Neither its name nor its value may be null. */
         public Builder property(String name, String value) {
+            Checks.notNull(name, "a property's name");
+            if (value == null) {
+                throw new NullPointerException("the value of property " + Escapes.line(name) + " must not be null");
+            }
             if (properties.isEmpty()) {
                 properties = new LinkedHashMap<>();
             }
@@ -266,7 +271,7 @@ public final class Message {
          * not begin: it fails with DEDUPE_KEY_TAKEN. At most 1,024 bytes.
          */
         public Builder dedupeKey(String value) {
-            Checks.require(!value.isEmpty(), "dedupeKey must not be empty");
+            Checks.require(!Checks.notNull(value, "dedupeKey").isEmpty(), "dedupeKey must not be empty");
             Checks.utf8AtMost(value, 1_024, "dedupeKey");
             return property(DEDUPE_KEY, value);
         }
@@ -300,7 +305,7 @@ public final class Message {
 
         /** As {@link #deliverAt(Instant)}, so much later than now, by this client's clock. */
         public Builder delay(Duration value) {
-            return deliverAt(Instant.now().plus(value));
+            return deliverAt(Instant.now().plus(Checks.notNull(value, "delay")));
         }
 
         /**

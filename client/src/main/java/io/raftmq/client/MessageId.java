@@ -45,7 +45,7 @@ public record MessageId(long topicUid, int partition, long offset, boolean held)
 
     private static String notAnId(String text) {
         String shown = text.length() <= 80 ? text : text.substring(0, 80) + "...";
-        return "'" + shown + "' is not a message id; one looks like 1f3a-2-40017";
+        return "'" + Escapes.line(shown) + "' is not a message id; one looks like 1f3a-2-40017";
     }
 
     @Override

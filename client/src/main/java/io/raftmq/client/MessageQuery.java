@@ -24,6 +24,7 @@ public record MessageQuery(
         Filter filter) {
     public MessageQuery {
         Checks.name(topic, "topic");
+        Checks.notNull(filter, "filter");
         Checks.between(partition, -1, 9_999, "partition");
         Checks.require(key == null || uniqueId == null, "specify a key or a unique id, not both");
         Checks.require(
@@ -33,12 +34,12 @@ public record MessageQuery(
 
     /** Messages with a key. */
     public static MessageQuery byKey(String topic, String key) {
-        return new MessageQuery(topic, -1, key, null, null, null, Filter.all());
+        return new MessageQuery(topic, -1, Checks.notNull(key, "key"), null, null, null, Filter.all());
     }
 
     /** Messages with a unique id; more than one if a sender gave it twice. */
     public static MessageQuery byUniqueId(String topic, String uniqueId) {
-        return new MessageQuery(topic, -1, null, uniqueId, null, null, Filter.all());
+        return new MessageQuery(topic, -1, null, Checks.notNull(uniqueId, "uniqueId"), null, null, Filter.all());
     }
 
     /** Messages stored in a stretch of time. */

@@ -54,7 +54,7 @@ public interface Producer extends AutoCloseable {
     /**
      * Sends all over their topics' partitions, and waits until each is stored or has failed: one call, and one result a
      * message. Nothing ties them together: some may be stored and others not, and consumers see each as soon as it is
-     * stored.
+     * stored. If the thread is interrupted, the call returns, and messages still in flight have the result INTERRUPTED.
      *
      * @return in the list's order
      */

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     of waiting; default false
  * @param maxBatchBytes a batch's messages, before compression; default 512 KiB. A batch that may leave does so at
  *     500 KiB whatever this says. A compressed one is sent whole to a consumer, however few of its messages that takes
- * @param maxMessageBytes a message above this is refused before it is sent; default 4 MiB
+ * @param maxMessageBytes a message above this is refused before it is sent; default 4 MiB. The topic's limit applies
+ *     too, and no topic takes more than 7 MiB
  * @param maxInFlight batches on the way per partition; default 5; one if it is not idempotent, since nothing else keeps their
  *     order then
  * @param compression of batches above 4 KiB; default none, since brokers and consumers work least on bytes as they are
@@ -55,7 +56,8 @@ public record ProducerOptions(
         interceptors = List.copyOf(interceptors);
         Checks.utf8AtMost(producerGroup, 127, "producerGroup");
         Checks.positive(deliveryTimeout, "deliveryTimeout");
-        Checks.require(!maxBlock.isNegative(), "maxBlock must not be negative");
+        Checks.notNull(compression, "compression");
+        Checks.require(!Checks.notNull(maxBlock, "maxBlock").isNegative(), "maxBlock must not be negative");
         Checks.positive(bufferMessages, "bufferMessages");
         Checks.between(maxBatchBytes, 1_024, 4 << 20, "maxBatchBytes");
         Checks.between(maxMessageBytes, 1, 32 << 20, "maxMessageBytes");

@@ -32,6 +32,8 @@ public record PullConsumerOptions(
         if (group != null) {
             Checks.name(group, "group");
         }
+        Checks.notNull(offsetReset, "offsetReset");
+        Checks.notNull(filter, "filter");
         Checks.positive(maxPollMessages, "maxPollMessages");
         Checks.between(fetchBytes, 1, 4 << 20, "fetchBytes");
         Checks.positive(prefetchBytes, "prefetchBytes");

@@ -121,6 +121,9 @@ public record PushConsumerOptions(
     public PushConsumerOptions {
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
+        Checks.startFrom(startFrom);
+        Checks.notNull(mode, "mode");
+        Checks.member(member);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
@@ -192,13 +195,13 @@ public record PushConsumerOptions(
 
         /** Adds a topic with a filter, in the form of {@link Filter#text()}. */
         public Builder subscribe(String topic, String filter) {
-            subscriptions.put(topic, filter);
+            Checks.subscribe(subscriptions, topic, filter);
             return this;
         }
 
         /** Adds a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
-            return subscribe(topic, filter.text());
+            return subscribe(topic, Checks.notNull(filter, "filter").text());
         }
 
         public Builder mode(PushMode value) {
@@ -290,7 +293,7 @@ public record PushConsumerOptions(
 
         /** Adds an interceptor within those added before. */
         public Builder intercept(ConsumerInterceptor value) {
-            interceptors.add(value);
+            interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 

@@ -12,7 +12,7 @@ public final class RaftMqException extends RuntimeException {
     private final boolean outcomeUnknown;
 
     public RaftMqException(FailureCode code, boolean retryable, boolean outcomeUnknown, String message) {
-        super(code + ": " + message);
+        super(code + ": " + Escapes.line(message));
         this.code = code;
         this.retryable = retryable;
         this.outcomeUnknown = outcomeUnknown;
@@ -20,7 +20,7 @@ public final class RaftMqException extends RuntimeException {
 
     public RaftMqException(
             FailureCode code, boolean retryable, boolean outcomeUnknown, String message, Throwable cause) {
-        super(code + ": " + message, cause);
+        super(code + ": " + Escapes.line(message), cause);
         this.code = code;
         this.retryable = retryable;
         this.outcomeUnknown = outcomeUnknown;

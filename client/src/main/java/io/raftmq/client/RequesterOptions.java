@@ -23,6 +23,7 @@ public record RequesterOptions(
 
     public RequesterOptions {
         Checks.name(replyTopic, "replyTopic");
+        Checks.notNull(sending, "sending");
         Checks.between(replyPartitions, 1, 1_000, "replyPartitions");
         Checks.between(replyRetention, Duration.ofMinutes(1), Duration.ofDays(365), "replyRetention");
         Checks.between(maxPending, 1, 1_000_000, "maxPending");

@@ -40,6 +40,7 @@ public record SimpleConsumerOptions(
     public SimpleConsumerOptions {
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
+        Checks.startFrom(startFrom);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
@@ -70,13 +71,13 @@ public record SimpleConsumerOptions(
 
         /** Adds a topic with a filter, in the form of {@link Filter#text()}. */
         public Builder subscribe(String topic, String filter) {
-            subscriptions.put(topic, filter);
+            Checks.subscribe(subscriptions, topic, filter);
             return this;
         }
 
         /** Adds a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
-            return subscribe(topic, filter.text());
+            return subscribe(topic, Checks.notNull(filter, "filter").text());
         }
 
         public Builder startFrom(StartFrom value) {
@@ -96,7 +97,7 @@ public record SimpleConsumerOptions(
 
         /** Adds an interceptor within those added before. */
         public Builder intercept(ConsumerInterceptor value) {
-            interceptors.add(value);
+            interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 

@@ -18,6 +18,7 @@ public record StartFrom(Kind kind, @Nullable Instant time) {
     }
 
     public StartFrom {
+        Checks.notNull(kind, "kind");
         Checks.require(
                 (kind == Kind.TIME) == (time != null),
                 "a time is required when starting from a time and not allowed otherwise");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the consumer group
  * @param mode how its members share the partitions; default queue-bound. A group keeps its mode for its life
  * @param subscriptions what it reads: topic to filter, {@code *} = every message; all partitions of each, those added later too
- * @param member the stable id of a broadcast group's member, under which its offsets are kept (at most 255 bytes; forgotten
+ * @param member the stable id of a broadcast group's member, under which its offsets are kept (1 to 255 printable ASCII characters; forgotten
  *     after a week without a commit); must be null in the other modes, in which an id is made up
  * @param revision the application's own number of its subscriptions; default 0. Members with a higher one replace those
  *     with lower ones, which give up what they own
@@ -46,6 +46,9 @@ public record StreamConsumerOptions(
     public StreamConsumerOptions {
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
+        Checks.startFrom(startFrom);
+        Checks.notNull(mode, "mode");
+        Checks.member(member);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
         subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
@@ -90,7 +93,8 @@ public record StreamConsumerOptions(
 
         /** Adds a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
-            subscriptions.put(topic, filter.text());
+            Checks.subscribe(
+                    subscriptions, topic, Checks.notNull(filter, "filter").text());
             return this;
         }
 
@@ -143,7 +147,7 @@ public record StreamConsumerOptions(
 
         /** Adds an interceptor within those added before. */
         public Builder intercept(ConsumerInterceptor value) {
-            interceptors.add(value);
+            interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 

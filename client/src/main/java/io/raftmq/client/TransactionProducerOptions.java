@@ -33,6 +33,7 @@ public record TransactionProducerOptions(
 
     public TransactionProducerOptions {
         Checks.name(group, "group");
+        Checks.notNull(sending, "sending");
         topics = Set.copyOf(topics);
         Checks.require(!topics.isEmpty(), "specify at least one topic");
         topics.forEach(topic -> Checks.name(topic, "topic"));

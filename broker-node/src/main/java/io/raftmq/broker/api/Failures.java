@@ -1,6 +1,7 @@
 package io.raftmq.broker.api;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.LeaderHint;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ public final class Failures {
     public static Failure of(ErrorCode code, String message, int retryAfterMs) {
         return Failure.newBuilder()
                 .setCode(code.id())
-                .setMessage(message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) : message)
+                .setMessage(
+                        Printable.line(message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) : message))
                 .setRetryAfterMs(retryAfterMs)
                 .build();
     }

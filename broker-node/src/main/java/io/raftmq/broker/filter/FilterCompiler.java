@@ -1,5 +1,6 @@
 package io.raftmq.broker.filter;
 
+import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.FilterSyntax;
 
 /** Makes filters of texts: {@code sql:} and a condition, else tags. */
@@ -23,6 +24,12 @@ public final class FilterCompiler {
         String prefix = FilterSyntax.SQL_PREFIX;
         if (text.regionMatches(true, start, prefix, 0, prefix.length())) {
             return new SqlFilter(new SqlParser(text, start + prefix.length()).parse());
+        }
+        if (FilterSlips.lacksSqlPrefix(text)) {
+            throw new BadFilterException(
+                    "this is a condition, but would be read as a tag: put sql: in front of it"
+                            + " (such a tag is matched by sql: TAGS = '...')",
+                    start);
         }
         return TagFilter.parse(text);
     }

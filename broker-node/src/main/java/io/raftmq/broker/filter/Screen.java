@@ -52,6 +52,11 @@ public final class Screen {
         return passing.get(index(checked(offset)));
     }
 
+    /** How many messages in {@code [from, to)} pass; they must be known. */
+    public int countPassing(long from, long to) {
+        return passing.get(index(checked(from)), index(checked(to))).cardinality();
+    }
+
     /** The first offset from {@code offset} on that passes, or the end. */
     public long nextPassing(long offset) {
         int bit = passing.nextSetBit(index(checked(offset)));

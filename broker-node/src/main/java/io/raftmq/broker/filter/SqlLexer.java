@@ -1,13 +1,22 @@
 package io.raftmq.broker.filter;
 
 import io.raftmq.broker.filter.SqlToken.Kind;
+import io.raftmq.client.wire.Printable;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
-/** Cuts a condition into words. Keywords in any case; names of letters, digits, {@code _ $ .}, not beginning with a digit. */
+/**
+ * Splits a condition into tokens. Keywords are case-insensitive. A bare name has letters, digits and {@code _ $ .} and does not
+ * begin with a digit; any other name goes in double quotes or backticks.
+ */
 final class SqlLexer {
+    static final String QUOTE_NAMES = "such a property name goes in double quotes, as in \"tenant-id\"";
+
     private static final Set<String> KEYWORDS = Set.of(
             "AND", "OR", "NOT", "BETWEEN", "IN", "IS", "NULL", "TRUE", "FALSE", "CONTAINS", "STARTSWITH", "ENDSWITH");
+
+    private static final Pattern LONG_LITERAL = Pattern.compile("\\d+[lL]");
 
     private final String text;
     private int at;
@@ -26,7 +35,10 @@ final class SqlLexer {
         }
         char first = text.charAt(at);
         if (first == '\'') {
-            return string();
+            return quoted(Kind.STRING, "a string");
+        }
+        if (first == '"' || first == '`') {
+            return quoted(first == '"' ? Kind.DOUBLE_QUOTED_NAME : Kind.NAME, "a name");
         }
         if (Numeric.isDigit(first)
                 || (first == '.' && at + 1 < text.length() && Numeric.isDigit(text.charAt(at + 1)))) {
@@ -35,21 +47,23 @@ final class SqlLexer {
         return isNameStart(first) ? word() : sign();
     }
 
-    private SqlToken string() {
+    /** A doubled quote stands for one. */
+    private SqlToken quoted(Kind kind, String what) {
+        char quote = text.charAt(at);
         int from = at++;
         StringBuilder content = new StringBuilder();
         while (at < text.length()) {
             char c = text.charAt(at++);
-            if (c != '\'') {
+            if (c != quote) {
                 content.append(c);
-            } else if (at < text.length() && text.charAt(at) == '\'') {
+            } else if (at < text.length() && text.charAt(at) == quote) {
                 content.append(c);
                 at++;
             } else {
-                return new SqlToken(Kind.STRING, content.toString(), from);
+                return new SqlToken(kind, content.toString(), from);
             }
         }
-        throw new BadFilterException("a string has no closing quote", from);
+        throw new BadFilterException(what + " has no closing quote", from);
     }
 
     private SqlToken number() {
@@ -58,8 +72,11 @@ final class SqlLexer {
             at++;
         }
         String number = text.substring(from, at);
+        if (LONG_LITERAL.matcher(number).matches()) {
+            number = number.substring(0, number.length() - 1);
+        }
         if (Numeric.parse(number) == null) {
-            throw new BadFilterException("'" + number + "' is not a number", from);
+            throw new BadFilterException("'" + number + "' is not a number in decimal notation; " + QUOTE_NAMES, from);
         }
         return new SqlToken(Kind.NUMBER, number, from);
     }
@@ -91,19 +108,23 @@ final class SqlLexer {
                 return new SqlToken(Kind.SIGN, sign, from);
             }
         }
-        throw new BadFilterException(
-                text.startsWith("!=", at)
-                        ? "use '<>' instead of '!='"
-                        : "unexpected character '" + printable(text.charAt(at)) + "'",
-                at);
+        throw new BadFilterException(unknownSign(), at);
     }
 
-    private static char printable(char c) {
-        return c > ' ' && c < 0x7F ? c : '?';
+    private String unknownSign() {
+        if (text.startsWith("!=", at)) {
+            return "use '<>' instead of '!='";
+        } else if (text.startsWith("&&", at) || text.startsWith("||", at)) {
+            return "'&&' and '||' are written AND and OR";
+        } else if (text.startsWith("/*", at)) {
+            return "comments are not supported";
+        }
+        return "'" + Printable.line(Character.toString(text.codePointAt(at))) + "' is not allowed outside quotes; "
+                + QUOTE_NAMES;
     }
 
     private static boolean isNameStart(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '$';
+        return Character.isLetter(c) || c == '_' || c == '$';
     }
 
     private static boolean isNamePart(char c) {

@@ -95,7 +95,12 @@ final class SqlParser {
             if (token.isSign(comparison.sign())) {
                 SqlToken sign = take();
                 SqlToken other = token;
-                return compare(value(left, first), comparison, value(operand(), other), sign);
+                Operand right = value(operand(), other);
+                if (left instanceof Operand.Property && right instanceof Operand.Property) {
+                    refuseDoubleQuoted(other);
+                    refuseDoubleQuoted(first);
+                }
+                return compare(value(left, first), comparison, right, sign);
             }
         }
         if (accept("IS")) {
@@ -120,14 +125,31 @@ final class SqlParser {
         if (negated) {
             throw unexpected("BETWEEN, IN, CONTAINS, STARTSWITH or ENDSWITH");
         }
+        if (left instanceof Operand.Property && !endsTest()) {
+            throw unexpected("an operator after " + first.shown());
+        }
         return left;
+    }
+
+    private boolean endsTest() {
+        return token.kind() == Kind.END || token.isKeyword("AND") || token.isKeyword("OR") || token.isSign(")");
+    }
+
+    /** {@code region = "eu"} would compare two properties and drop every message. */
+    private static void refuseDoubleQuoted(SqlToken name) {
+        if (name.kind() == Kind.DOUBLE_QUOTED_NAME) {
+            throw new BadFilterException(
+                    "a string goes in single quotes; to compare two properties, put the name " + name.shown()
+                            + " in backticks",
+                    name.position());
+        }
     }
 
     private SqlNode operand() {
         SqlToken first = take();
         count(first);
         switch (first.kind()) {
-            case NAME:
+            case NAME, DOUBLE_QUOTED_NAME:
                 return new Operand.Property(first.text());
             case STRING:
                 return new Operand.Text(first.text());
@@ -152,7 +174,15 @@ final class SqlParser {
                 break;
         }
         throw new BadFilterException(
-                "a property, a constant or '(' is expected, not " + first.shown(), first.position());
+                "a property, a constant or '(' is expected, not " + first.shown() + keywordHint(first),
+                first.position());
+    }
+
+    private static String keywordHint(SqlToken word) {
+        if (word.isKeyword("NULL")) {
+            return "; write IS NULL or IS NOT NULL";
+        }
+        return word.kind() == Kind.KEYWORD ? "; " + SqlLexer.QUOTE_NAMES : "";
     }
 
     private static Operand.Number number(String sign, SqlToken token) {
@@ -213,7 +243,8 @@ final class SqlParser {
             } else if (constant instanceof Operand.Number number && texts.isEmpty()) {
                 numbers.add(number.value());
             } else {
-                throw new BadFilterException("IN requires a list of only strings or only numbers", at.position());
+                throw new BadFilterException(
+                        "IN requires a list of only single-quoted strings or only numbers", at.position());
             }
         } while (acceptSign(","));
         expectSign(")");
@@ -232,7 +263,7 @@ final class SqlParser {
             return new Condition.Constant(Truth.of(constant.value()));
         }
         throw new BadFilterException(
-                "a condition is expected; " + at.shown() + " alone is not a condition", at.position());
+                at.shown() + " alone is not a condition: compare it with a value, or write IS NOT NULL", at.position());
     }
 
     private static Operand value(SqlNode node, SqlToken at) {
@@ -295,7 +326,13 @@ final class SqlParser {
     }
 
     private BadFilterException unexpected(String expected) {
-        return new BadFilterException(expected + " is expected, not " + token.shown(), token.position());
+        String hint = "";
+        if (token.kind() == Kind.NAME && token.text().equalsIgnoreCase("LIKE")) {
+            hint = "; in place of LIKE write CONTAINS, STARTSWITH or ENDSWITH";
+        } else if (token.isSign("-") || token.isSign("+")) {
+            hint = "; there is no arithmetic, and " + SqlLexer.QUOTE_NAMES;
+        }
+        return new BadFilterException(expected + " is expected, not " + token.shown() + hint, token.position());
     }
 
     private void enter(SqlToken at) {

@@ -11,6 +11,8 @@ record SqlToken(Kind kind, String text, int position) {
     /** What a word can be. */
     enum Kind {
         NAME,
+        /** Apart from other names, because it may be a string in the wrong quotes. */
+        DOUBLE_QUOTED_NAME,
         KEYWORD,
         STRING,
         NUMBER,

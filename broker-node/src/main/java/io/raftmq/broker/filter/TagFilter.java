@@ -3,20 +3,27 @@ package io.raftmq.broker.filter;
 import io.raftmq.client.wire.TagSummary;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Lets messages with one of some tags pass. */
 final class TagFilter implements Filter {
     private static final String SEPARATOR = "||";
 
     private final Set<String> tags;
+    private final String text;
     private final long[] summaries;
 
-    private TagFilter(Set<String> tags) {
+    private TagFilter(Set<String> tags, String text) {
         this.tags = Set.copyOf(tags);
-        this.summaries = tags.stream().mapToLong(TagSummary::of).toArray();
+        this.text = text;
+        this.summaries = Stream.concat(tags.stream(), Stream.of(text))
+                .distinct()
+                .mapToLong(TagSummary::of)
+                .toArray();
     }
 
-    /** {@code A || B || C}; blanks around tags do not count. Tags are case-sensitive. */
+    /** {@code A || B || C}; blanks around tags do not count. Tags are case-sensitive. A tag that equals the whole
+     * text passes too, since senders may use blanks and bars in tags. */
     static Filter parse(String text) {
         String whole = text.strip();
         if (whole.isEmpty() || whole.equals("*")) {
@@ -37,13 +44,13 @@ final class TagFilter implements Filter {
             tags.add(tag);
             at = stop + SEPARATOR.length();
         }
-        return new TagFilter(tags);
+        return new TagFilter(tags, text);
     }
 
     @Override
     public boolean matches(Properties message) {
         String tag = message.tag();
-        return tag != null && tags.contains(tag);
+        return tag != null && (tags.contains(tag) || tag.equals(text));
     }
 
     @Override

@@ -52,6 +52,7 @@ public final class LeaderContext {
     private final RuntimeServices services;
     private final NotLeaderAnswers notLeader;
     private final GroupScreens screens = new GroupScreens();
+    private final FilteredCounts filtered = new FilteredCounts();
     private final CarryForward carryForward;
     private final Inflow inflow;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
@@ -172,7 +173,7 @@ public final class LeaderContext {
     public void forgetDeletedGroups(MetadataImage image, Set<String> gone, Runnable refused) {
         for (String name : machine.groups().names()) {
             if (isGone(name, image, gone)) {
-                Decision<Boolean> decision = leader().decideDeleteGroup(name, nowMs());
+                Decision<Boolean> decision = deleteGroup(name);
                 if (decision instanceof Decision.Await<Boolean> later && !later.answer()) {
                     // Something of the group is still on its way: once that is there, it is forgotten too.
                     later.entry().whenSettled(outcome -> forgetAgain(outcome, name, image, gone, refused));
@@ -203,8 +204,7 @@ public final class LeaderContext {
     public boolean isRidOfDeleted(String name, MetadataImage image) {
         return leader().subscriptionVersion(name) < 0
                 || !isGone(name, image, Set.of())
-                || (leader().decideDeleteGroup(name, nowMs()) instanceof Decision.Await<Boolean> later
-                        && later.answer());
+                || (deleteGroup(name) instanceof Decision.Await<Boolean> later && later.answer());
     }
 
     /** Leases nothing for a moment; {@code then} runs once all that was decided before is committed, or will not be. */
@@ -327,6 +327,16 @@ public final class LeaderContext {
     /** What filters say of messages that shared groups have yet to be given. */
     public GroupScreens screens() {
         return screens;
+    }
+
+    /** What each group's filter has dropped here. */
+    public FilteredCounts filtered() {
+        return filtered;
+    }
+
+    private Decision<Boolean> deleteGroup(String name) {
+        filtered.forget(name);
+        return leader().decideDeleteGroup(name, nowMs());
     }
 
     /** What filters have done on this node. */

@@ -13,6 +13,7 @@ import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.OffsetMove;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.Quota;
@@ -188,6 +189,21 @@ public final class ClusterAdmin implements Admin {
     @Override
     public long resetOffset(String group, TopicPartition partition, long offset) {
         return resets.reset(group, partition, offset);
+    }
+
+    @Override
+    public List<OffsetMove> previewReset(String group, String topic, StartFrom to) {
+        return resets.preview(group, topic, to);
+    }
+
+    @Override
+    public OffsetMove previewReset(String group, TopicPartition partition, StartFrom to) {
+        return resets.preview(group, partition, to);
+    }
+
+    @Override
+    public OffsetMove previewReset(String group, TopicPartition partition, long offset) {
+        return resets.preview(group, partition, offset);
     }
 
     @Override

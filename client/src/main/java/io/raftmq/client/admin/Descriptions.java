@@ -160,6 +160,7 @@ final class Descriptions {
                 answer.getLogStartOffset(),
                 answer.getEndOffset(),
                 shared ? answer.getShared().getOutstanding() : 0,
-                shared ? answer.getShared().getOldestOutstanding() : -1);
+                shared ? answer.getShared().getOldestOutstanding() : -1,
+                answer.getFiltered());
     }
 }

@@ -6,7 +6,6 @@ import io.raftmq.client.GroupDescription;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Blocking;
-import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CopyGroupRequest;
@@ -43,36 +42,66 @@ final class GroupCopies {
         List<TopicPartition> partitions = group.subscriptions().keySet().stream()
                 .flatMap(topic -> topics.partitionsIfAny(topic).stream())
                 .toList();
+        CopyProgressRequest progress = CopyProgressRequest.newBuilder()
+                .setSource(source)
+                .setAtMs(at == null ? 0 : Math.max(1, at.toEpochMilli()))
+                .build();
+        if (groups.describe(target)
+                .filter(known -> known.subscriptionVersion() > 0)
+                .isEmpty()) {
+            partitions.forEach(partition -> dryRun(partition, progress, target));
+        }
         CopyGroupRequest request = CopyGroupRequest.newBuilder()
                 .setSource(source)
                 .setTarget(target)
+                .setAtMs(progress.getAtMs())
                 .build();
-        metadata.call(ApiKey.COPY_GROUP, request, CopyGroupResponse.parser());
+        boolean repeat = metadata.call(ApiKey.COPY_GROUP, request, CopyGroupResponse.parser())
+                .getRepeat();
         List<GroupCopy> copies = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            copies.add(progress(partition, source, target, at));
+            CopyProgressResponse answer =
+                    send(partition, progress.toBuilder().setTarget(target).setKeepExisting(repeat));
+            Instant stateAt = answer.getAtMs() > 0 ? Instant.ofEpochMilli(answer.getAtMs()) : null;
+            copies.add(new GroupCopy(partition, answer.getOffset(), stateAt));
         }
         return copies;
     }
 
-    private GroupCopy progress(TopicPartition partition, String source, String target, @Nullable Instant at) {
-        CopyProgressRequest.Builder request = CopyProgressRequest.newBuilder()
-                .setSource(source)
-                .setTarget(target)
-                .setPartition(partition.partition())
-                .setAtMs(at == null ? 0 : Math.max(1, at.toEpochMilli()));
-        Reply<CopyProgressResponse> reply = Blocking.await(leaders.call(new LeaderCalls.Ask<>(
-                partition.topic(),
-                partition.partition(),
-                ApiKey.COPY_PROGRESS,
-                uid -> request.setTopicUid(uid).build(),
-                CopyProgressResponse.parser(),
-                Duration.ZERO,
-                patience,
-                () -> true)));
-        CopyProgressResponse answer = reply.header();
-        boolean there = answer.getAtMs() > 0;
-        return new GroupCopy(
-                partition, there ? answer.getOffset() : -1, there ? Instant.ofEpochMilli(answer.getAtMs()) : null);
+    /** Finds refusals before anything is created, and the offsets of pull consumers, whose groups are not registered. */
+    private void dryRun(TopicPartition partition, CopyProgressRequest progress, String target) {
+        long existing;
+        try {
+            existing = send(partition, progress.toBuilder().setDryRunTarget(target))
+                    .getOffset();
+        } catch (RaftMqException e) {
+            // An older broker misses the target. An invalid name is refused again by the next step.
+            if (e.code() == FailureCode.INVALID_ARGUMENT || e.code() == FailureCode.INVALID_NAME) {
+                return;
+            }
+            throw e;
+        }
+        if (existing >= 0) {
+            throw new RaftMqException(
+                    FailureCode.GROUP_EXISTS,
+                    false,
+                    false,
+                    "group " + target + " is at offset " + existing + " of " + partition + ", and a copy of "
+                            + progress.getSource() + " would overwrite that: choose another name");
+        }
+    }
+
+    private CopyProgressResponse send(TopicPartition partition, CopyProgressRequest.Builder request) {
+        request.setPartition(partition.partition());
+        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+                        partition.topic(),
+                        partition.partition(),
+                        ApiKey.COPY_PROGRESS,
+                        uid -> request.setTopicUid(uid).build(),
+                        CopyProgressResponse.parser(),
+                        Duration.ZERO,
+                        patience,
+                        () -> true)))
+                .header();
     }
 }

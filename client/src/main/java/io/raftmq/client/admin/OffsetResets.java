@@ -1,6 +1,9 @@
 package io.raftmq.client.admin;
 
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupDescription.Progress;
+import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
@@ -13,16 +16,24 @@ import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * Moves consumer groups to other offsets. Not those that nobody has consumed with yet: where a group's progress is kept depends
  * on its mode, which comes with its first member, so that one would begin as if nothing had been said. Thread-safe.
  */
 final class OffsetResets {
+    /** Allows for clock skew, but not for a wrong time zone. */
+    private static final Duration MAX_AHEAD = Duration.ofMinutes(5);
+    /** A date such as 20260131, or seconds or anything finer since 1970. */
+    private static final Pattern LIKE_A_TIME = Pattern.compile("20\\d\\d[01]\\d[0-3]\\d|\\d{10,}");
+
     private final TopicCalls topics;
     private final GroupCalls groups;
     private final OffsetCalls offsets;
@@ -38,6 +49,7 @@ final class OffsetResets {
     }
 
     Map<TopicPartition, Long> reset(String group, String topic, StartFrom to) {
+        requirePast(to);
         requireBegun(group, topic);
         Map<TopicPartition, Long> offsetsNow = new LinkedHashMap<>();
         for (TopicPartition partition : topics.partitions(topic)) {
@@ -47,21 +59,96 @@ final class OffsetResets {
     }
 
     long reset(String group, TopicPartition partition, StartFrom to) {
+        requirePast(to);
         requireBegun(group, partition.topic());
         return move(group, partition, to);
     }
 
     long reset(String group, TopicPartition partition, long offset) {
         requireBegun(group, partition.topic());
+        requireOffset(progress(group, partition), offset);
         return send(partition, request(group, partition).setOffset(offset));
+    }
+
+    List<OffsetMove> preview(String group, String topic, StartFrom to) {
+        requirePast(to);
+        requireBegun(group, topic);
+        return topics.partitions(topic).stream()
+                .map(partition -> planned(group, partition, to))
+                .toList();
+    }
+
+    OffsetMove preview(String group, TopicPartition partition, StartFrom to) {
+        requirePast(to);
+        requireBegun(group, partition.topic());
+        return planned(group, partition, to);
+    }
+
+    OffsetMove preview(String group, TopicPartition partition, long offset) {
+        requireBegun(group, partition.topic());
+        Progress before = progress(group, partition);
+        requireOffset(before, offset);
+        return clipped(before, offset);
+    }
+
+    private OffsetMove planned(String group, TopicPartition partition, StartFrom to) {
+        long offset = offsets.list(partition, to).getOffset();
+        return clipped(progress(group, partition), offset);
+    }
+
+    private static OffsetMove clipped(Progress before, long offset) {
+        return new OffsetMove(before, Math.max(before.logStartOffset(), Math.min(before.endOffset(), offset)));
+    }
+
+    private Progress progress(String group, TopicPartition partition) {
+        return Descriptions.progress(partition, Blocking.await(offsets.committed(group, partition)));
+    }
+
+    private static void requirePast(StartFrom to) {
+        Instant time = to.time();
+        Instant now = Instant.now();
+        if (time != null && time.isAfter(now.plus(MAX_AHEAD))) {
+            throw new RaftMqException(
+                    FailureCode.INVALID_ARGUMENT,
+                    false,
+                    false,
+                    time + " is in the future (it is " + now.truncatedTo(ChronoUnit.SECONDS)
+                            + " now), so the whole backlog would be skipped: check the time zone, or reset to latest");
+        }
+    }
+
+    /** The largest int and long are common ways to say "the end". */
+    private static void requireOffset(Progress at, long offset) {
+        if (offset > at.endOffset()
+                && offset != Integer.MAX_VALUE
+                && offset != Long.MAX_VALUE
+                && LIKE_A_TIME.matcher(Long.toString(offset)).matches()) {
+            throw new RaftMqException(
+                    FailureCode.OFFSET_OUT_OF_RANGE,
+                    false,
+                    false,
+                    "offset " + offset + " is beyond the end of " + at.partition() + " (" + at.endOffset()
+                            + ") and looks like a time: give a time as in 2026-01-31T12:00:00Z (StartFrom.time), or reset to latest");
+        }
     }
 
     private void requireBegun(String group, String topic) {
         // One that only has settings has no subscriptions, of whatever version.
-        boolean registered = groups.describe(group)
+        GroupDescription registered = groups.describe(group)
                 .filter(known -> known.subscriptionVersion() > 0)
-                .isPresent();
-        if (!registered && !isKeptByPullConsumers(group, topic)) {
+                .orElse(null);
+        if (registered != null
+                && !registered.subscriptions().containsKey(topic)
+                && !isKeptByPullConsumers(group, topic)) {
+            throw new RaftMqException(
+                    FailureCode.INVALID_ARGUMENT,
+                    false,
+                    false,
+                    "group " + group + " does not subscribe to topic " + topic
+                            + ", so there is nothing to reset; its topics are "
+                            + new TreeSet<>(registered.subscriptions().keySet()));
+        }
+        if (registered == null && !isKeptByPullConsumers(group, topic)) {
             throw new RaftMqException(
                     FailureCode.UNKNOWN_GROUP,
                     false,

@@ -124,8 +124,19 @@ final class TopicCalls {
     /** By a change of nothing, since the metadata leader answers it: other nodes may still know the topic before this one. */
     private long newestUid(String name) {
         AlterTopicRequest nothing = AlterTopicRequest.newBuilder().setName(name).build();
-        return metadata.call(ApiKey.ALTER_TOPIC, nothing, AlterTopicResponse.parser())
-                .getTopic()
-                .getUid();
+        try {
+            return metadata.call(ApiKey.ALTER_TOPIC, nothing, AlterTopicResponse.parser())
+                    .getTopic()
+                    .getUid();
+        } catch (RaftMqException e) {
+            if (e.code() != FailureCode.FORBIDDEN) {
+                throw e;
+            }
+            // Both need the same right. Name the operation that the caller asked for.
+            String refusal = String.valueOf(e.getMessage())
+                    .replaceFirst("^FORBIDDEN: ", "")
+                    .replace(ApiKey.ALTER_TOPIC.name(), ApiKey.DELETE_TOPIC.name());
+            throw new RaftMqException(e.code(), e.retryable(), false, refusal);
+        }
     }
 }

@@ -9,6 +9,11 @@ import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.MessageListener;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.wire.Printable;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /** The listener that processes each key once; see {@link Claims#idempotent}. */
 final class IdempotentListener implements MessageListener {
     private static final Logger LOG = LoggerFactory.getLogger(IdempotentListener.class);
+
+    private static final int MAX_KEY_BYTES = 1_024;
 
     private final Claims claims;
     private final Function<ClaimResult, Runnable> renewal;
@@ -43,7 +50,9 @@ final class IdempotentListener implements MessageListener {
         ClaimResult claim;
         try {
             claim = claims.claim(
-                    new ClaimKey(holderOf(message), options.group(), key), options.lease(), options.waiting());
+                    new ClaimKey(holderOf(message), options.group(), claimable(key, message)),
+                    options.lease(),
+                    options.waiting());
         } catch (RaftMqException e) {
             LOG.warn(
                     "group {}: {} will be retried because its key could not be claimed: {}",
@@ -63,6 +72,24 @@ final class IdempotentListener implements MessageListener {
     private static String holderOf(MessageView message) {
         String topic = message.topic();
         return topic.startsWith("%DLQ%") ? topic.substring(topic.indexOf('/') + 1) : topic;
+    }
+
+    /** A claim's key has 1 to 1,024 bytes, but senders choose what they like. */
+    private static String claimable(String key, MessageView message) {
+        if (key.isEmpty()) {
+            return message.id().toString();
+        }
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length <= MAX_KEY_BYTES) {
+            return key;
+        }
+        try {
+            return "sha256:"
+                    + HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     private ConsumeResult process(MessageView message, ClaimResult claim) {
@@ -89,7 +116,7 @@ final class IdempotentListener implements MessageListener {
             LOG.warn(
                     "group {}: key {} is {}, but reporting that to the cluster failed: {}",
                     options.group(),
-                    claim.key().key(),
+                    Printable.line(claim.key().key()),
                     done ? "done" : "not done",
                     e.toString());
         }

@@ -7,6 +7,7 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.Printable;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +54,8 @@ final class ClaimCommand {
             if (found.status() != ClaimStatus.FREE) {
                 client.claims().release(found.key(), found.token());
             }
-            root.print(Shown.of("key " + key + " is free", Json.map("released", key, "token", found.token())));
+            root.print(Shown.of(
+                    "key " + Printable.line(key) + " is free", Json.map("released", key, "token", found.token())));
         }
         return ExitCodes.OK;
     }

@@ -11,6 +11,7 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +161,8 @@ final class Descriptions {
     }
 
     static Shown group(GroupDescription group, List<GroupDescription.Progress> progress) {
-        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "OUTSTANDING", "OLDEST", "OWNER");
+        Table table =
+                new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "OUTSTANDING", "OLDEST", "OWNER", "FILTERED");
         List<Object> rows = new ArrayList<>();
         long lag = 0;
         for (GroupDescription.Progress p : progress) {
@@ -175,7 +177,8 @@ final class Descriptions {
                     p.lag(),
                     p.outstanding(),
                     p.oldestOutstanding(),
-                    group.owners().getOrDefault(p.partition(), ""));
+                    group.owners().getOrDefault(p.partition(), "-"),
+                    p.filtered());
             rows.add(Json.map(
                     "topic",
                     topic,
@@ -194,12 +197,18 @@ final class Descriptions {
                     "outstanding",
                     p.outstanding(),
                     "oldestOutstanding",
-                    p.oldestOutstanding()));
+                    p.oldestOutstanding(),
+                    "filtered",
+                    p.filtered()));
         }
+        long filtered =
+                progress.stream().mapToLong(GroupDescription.Progress::filtered).sum();
         String text = "group " + group.group() + ", " + group.mode() + ", subscription version "
-                + group.subscriptionVersion() + ", revision " + group.revision() + " " + group.subscriptions()
+                + group.subscriptionVersion() + ", revision " + group.revision() + " "
+                + Printable.line(group.subscriptions())
                 + ", members " + group.members()
-                + ", lag " + lag + "\nsettings: " + text(group.settings());
+                + ", lag " + lag + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
+                + text(group.settings());
         return Shown.of(
                 progress.isEmpty() ? text : text + "\n" + table,
                 Json.map(
@@ -217,6 +226,8 @@ final class Descriptions {
                         group.members(),
                         "lag",
                         lag,
+                        "filtered",
+                        filtered,
                         "settings",
                         json(group.settings()),
                         "progress",

@@ -2,7 +2,9 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.wire.Printable;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +26,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
     public int handleParseException(ParameterException failure, String[] args) {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raftmq: " + failure.getMessage());
+        err.println("raftmq: " + Printable.line(failure.getMessage()));
         CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
         err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCodes.USAGE;
@@ -42,10 +44,12 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             body.put("message", message);
             err.println(Json.text(body));
         } else {
-            err.println("raftmq: " + message);
+            err.println("raftmq: " + Printable.line(message));
         }
         if (root.verbose()) {
-            failure.printStackTrace(err);
+            StringWriter trace = new StringWriter();
+            failure.printStackTrace(new PrintWriter(trace));
+            trace.toString().lines().map(Printable::lines).forEach(err::println);
         }
         return ExitCodes.of(failure);
     }

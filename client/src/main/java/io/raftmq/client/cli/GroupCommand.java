@@ -7,7 +7,6 @@ import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
-import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -31,12 +29,14 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  raftmq group describe billing",
             "  raftmq group alter billing --max-attempts 5 --retry 1s*2..10m",
-            "  raftmq group reset-offset billing --topic orders --to earliest",
+            "  raftmq group reset-offset billing --topic orders --to earliest --dry-run",
             "  raftmq group reset-offset billing --topic orders --partition 2 --to 1000",
             "  raftmq group skip billing --topic orders",
             "  raftmq group fork billing billing-debug --at 2026-01-31T12:00:00Z"
         })
 final class GroupCommand {
+    private static final String DRY_RUN = "Show the old and new offsets, and change nothing";
+
     private final RootCommand root;
 
     GroupCommand(RootCommand root) {
@@ -75,6 +75,7 @@ final class GroupCommand {
                         FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + name);
             }
             root.print(Descriptions.group(group, progress));
+            group.subscriptions().values().forEach(root::warnOfFilter);
         }
         return ExitCodes.OK;
     }
@@ -104,21 +105,17 @@ final class GroupCommand {
                             paramLabel = "earliest|latest|TIME|OFFSET",
                             description =
                                     "New position: TIME has the form 2026-01-31T12:00:00Z; an OFFSET requires --partition")
-                    String to) {
+                    String to,
+            @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
         try (RaftMqClient client = root.connect()) {
-            Admin admin = client.admin();
-            Map<TopicPartition, Long> moved = new TreeMap<>(Positions.BY_PARTITION);
+            ResetRun run = new ResetRun(root, client.admin(), group, topic, dryRun);
             if (partition == null) {
-                moved.putAll(admin.resetOffset(group, topic, Positions.startFrom(to)));
+                run.all(Positions.startFrom(to));
+            } else if (Positions.isOffset(to)) {
+                run.one(partition, Positions.offset(to));
             } else {
-                TopicPartition one = new TopicPartition(topic, partition);
-                moved.put(
-                        one,
-                        Positions.isOffset(to)
-                                ? admin.resetOffset(group, one, Positions.offset(to))
-                                : admin.resetOffset(group, one, Positions.startFrom(to)));
+                run.one(partition, Positions.startFrom(to));
             }
-            root.print(Positions.shown(moved));
         }
         return ExitCodes.OK;
     }
@@ -126,11 +123,10 @@ final class GroupCommand {
     @Command(description = "Skips a group's entire backlog in a topic.")
     int skip(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @Option(names = "--topic", required = true, description = "Topic whose backlog is skipped") String topic) {
+            @Option(names = "--topic", required = true, description = "Topic whose backlog is skipped") String topic,
+            @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
         try (RaftMqClient client = root.connect()) {
-            Map<TopicPartition, Long> moved = new TreeMap<>(Positions.BY_PARTITION);
-            moved.putAll(client.admin().skipBacklog(group, topic));
-            root.print(Positions.shown(moved));
+            new ResetRun(root, client.admin(), group, topic, dryRun).skip();
         }
         return ExitCodes.OK;
     }

@@ -10,6 +10,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -100,6 +101,7 @@ final class MessageCommand {
                 from == null ? null : Positions.time(from),
                 to == null ? null : Positions.time(to),
                 filter == null ? Filter.all() : new Filter(filter));
+        root.warnOfFilter(query.filter().text());
         try (RaftMqClient client = root.connect();
                 Stream<MessageView> found = client.admin().find(query)) {
             found.limit(limit == null ? 100 : limit).forEach(message -> root.print(line(message)));
@@ -163,8 +165,9 @@ final class MessageCommand {
 
     private static Shown line(MessageView message) {
         return Shown.of(
-                message.id() + "  " + message.storeTime() + "  tag " + (message.tag() == null ? "-" : message.tag())
-                        + "  keys " + message.keys() + "  " + message.body().length + " bytes",
+                Printable.line(message.id() + "  " + message.storeTime() + "  tag "
+                        + (message.tag() == null ? "-" : message.tag()) + "  keys " + message.keys() + "  "
+                        + message.body().length + " bytes"),
                 shown(message).json());
     }
 

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Places in a partition as people write them. */
 final class Positions {
@@ -35,9 +34,7 @@ final class Positions {
             return Instant.parse(text);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not earliest, latest or a time such as 2026-01-31T12:00:00Z (an offset needs"
-                            + " --partition)",
-                    e);
+                    "'" + text + "' is not earliest, latest or a time such as 2026-01-31T12:00:00Z" + hint(text), e);
         }
     }
 
@@ -48,7 +45,7 @@ final class Positions {
     /** A number. */
     static long offset(String text) {
         try {
-            return Long.parseUnsignedLong(text);
+            return Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not an offset; with --partition, --to takes a number", e);
@@ -69,13 +66,12 @@ final class Positions {
         return Shown.of(table.toString(), rows);
     }
 
-    static Shown shown(Map<TopicPartition, Long> offsets) {
-        Table table = new Table("TOPIC", "PARTITION", "OFFSET");
-        List<Object> rows = new ArrayList<>();
-        offsets.forEach((at, offset) -> {
-            table.row(at.topic(), at.partition(), offset);
-            rows.add(Json.map("topic", at.topic(), "partition", at.partition(), "offset", offset));
-        });
-        return Shown.of(table.toString(), rows);
+    private static String hint(String text) {
+        if (text.matches("1\\d{12}")) {
+            return "; as milliseconds since 1970 it is " + Instant.ofEpochMilli(Long.parseLong(text));
+        } else if (text.matches("1\\d{9}")) {
+            return "; as seconds since 1970 it is " + Instant.ofEpochSecond(Long.parseLong(text));
+        }
+        return text.matches("\\d{1,7}") ? " (an offset needs --partition)" : "";
     }
 }

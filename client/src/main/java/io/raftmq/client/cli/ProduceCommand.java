@@ -8,6 +8,8 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.SendTally;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.wire.FilterSlips;
+import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,6 +79,9 @@ final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (tag != null && FilterSlips.isHardToMatch(tag)) {
+            root.warn("tag [" + tag + "] " + FilterSlips.HARD_TO_MATCH);
+        }
         SendTally tally = new SendTally();
         ProducerOptions options = ProducerOptions.builder()
                 .deliveryTimeout(root.timeout())
@@ -96,7 +101,7 @@ final class ProduceCommand implements Callable<Integer> {
                 Json.map("sent", tally.sent(), "acked", tally.acked(), "failed", tally.failed())));
         Throwable failure = tally.firstFailure();
         if (failure != null) {
-            root.progress().println("raftmq: first failure: " + failure.getMessage());
+            root.progress().println("raftmq: first failure: " + Printable.line(failure.getMessage()));
             return ExitCodes.of(failure);
         }
         return ExitCodes.OK;

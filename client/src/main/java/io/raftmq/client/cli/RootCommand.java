@@ -6,6 +6,8 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TlsOptions;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.wire.FilterSlips;
+import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -207,7 +209,19 @@ final class RootCommand {
 
     /** Prints the result in the form that was asked for. */
     void print(Shown result) {
-        text.println(json ? Json.text(result.json()) : result.text());
+        text.println(json ? Json.text(result.json()) : Printable.lines(result.text()));
         text.flush();
+    }
+
+    /** Prints one line on standard error. */
+    void warn(String warning) {
+        progress.println("raftmq: warning: " + Printable.line(warning));
+    }
+
+    void warnOfFilter(String filter) {
+        String warning = FilterSlips.warning(filter);
+        if (warning != null) {
+            warn(warning);
+        }
     }
 }

@@ -96,6 +96,11 @@ final class TopicCommand {
             @ArgGroup(validate = false) @Nullable Settings settings) {
         try (RaftMqClient client = root.connect()) {
             root.print(Descriptions.topic(client.admin().alterTopic(name, partitions, settings(settings))));
+            Duration retention = settings(settings).retention();
+            if (retention != null && !retention.isNegative() && retention.toHours() == 0) {
+                root.warn("messages older than " + Units.text(retention)
+                        + " are now deleted, consumed or not (m means minutes)");
+            }
         }
         return ExitCodes.OK;
     }
@@ -132,7 +137,7 @@ final class TopicCommand {
         @Option(
                 names = "--retention-bytes",
                 paramLabel = "SIZE",
-                converter = Units.SizeConverter.class,
+                converter = Units.RetentionSizeConverter.class,
                 description = "Maximum size retained per partition, or 'none' for no limit")
         private @Nullable Long retentionBytes;
 

@@ -7,6 +7,7 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.Printable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,10 @@ final class TraceText {
     }
 
     private static String group(GroupTrace group) {
-        StringBuilder text =
-                new StringBuilder("group ").append(group.group()).append(": ").append(place(group));
+        StringBuilder text = new StringBuilder("group ")
+                .append(Printable.line(group.group()))
+                .append(": ")
+                .append(place(group));
         GroupTrace.Failure failure = group.failure();
         if (failure != null) {
             text.append("\n  last failure at ")
@@ -115,15 +118,15 @@ final class TraceText {
     }
 
     private static String to(String member) {
-        return member.isEmpty() ? "" : " to " + member;
+        return member.isEmpty() ? "" : " to " + Printable.line(member);
     }
 
     private static String by(String member) {
-        return member.isEmpty() ? "" : ", " + member;
+        return member.isEmpty() ? "" : ", " + Printable.line(member);
     }
 
     private static String note(String note) {
-        return note.isEmpty() ? "" : ": " + note;
+        return note.isEmpty() ? "" : ": " + Printable.line(note);
     }
 
     private static String orDash(@Nullable Object value) {

@@ -8,18 +8,24 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.routing.Routes;
+import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What every consumer of one client is made from. Thread-safe. */
 public final class ConsumerParts {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerParts.class);
+
     private final ClientOptions options;
     private final Routes routes;
     private final ClusterCalls cluster;
@@ -55,10 +61,12 @@ public final class ConsumerParts {
         return new OffsetCalls(leaders, options.adminTimeout());
     }
 
-    Membership membership(String group, long revision, Map<String, String> subscriptions) {
+    Membership membership(String group, long revision, Map<String, String> subscriptions, boolean orderly) {
+        warnOfFilters(group, subscriptions);
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
                 .setGroup(group)
-                .setMember(options.clientId() + '-' + members.incrementAndGet())
+                .setMember(memberId(options.clientId(), "-" + members.incrementAndGet()))
+                .setOrderly(orderly)
                 .setMode(GroupMode.SHARED)
                 .setRevision(revision);
         subscriptions.forEach((topic, filter) -> request.addSubscriptions(
@@ -70,9 +78,9 @@ public final class ConsumerParts {
     Membership membership(StreamConsumerOptions stream) {
         String member = stream.member() != null
                 ? stream.member()
-                : shortened(options.clientId())
-                        + '-'
-                        + UUID.randomUUID().toString().substring(0, 13);
+                : memberId(
+                        options.clientId(), "-" + UUID.randomUUID().toString().substring(0, 13));
+        warnOfFilters(stream.group(), stream.subscriptions());
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
                 .setGroup(stream.group())
                 .setMember(member)
@@ -89,8 +97,28 @@ public final class ConsumerParts {
         return new Membership(cluster, threads, options.adminTimeout(), request.build());
     }
 
-    private static String shortened(String clientId) {
-        return clientId.length() <= 200 ? clientId : clientId.substring(0, 200);
+    /** Brokers take 255 printable ASCII characters. A client id that has to be changed for that stays distinct by its hash. */
+    private static String memberId(String clientId, String suffix) {
+        String ascii = clientId.replaceAll("[^ -~]", "_");
+        if (ascii.equals(clientId) && clientId.length() + suffix.length() <= 255) {
+            return clientId + suffix;
+        }
+        UUID hash = UUID.nameUUIDFromBytes(clientId.getBytes(StandardCharsets.UTF_8));
+        return ascii.substring(0, Math.min(ascii.length(), 200))
+                + '-'
+                + hash.toString().substring(0, 13)
+                + suffix;
+    }
+
+    private static void warnOfFilters(String group, Map<String, String> subscriptions) {
+        subscriptions.forEach((topic, filter) -> warnOfFilter("group " + group + ", topic " + topic, filter));
+    }
+
+    static void warnOfFilter(String consumer, String filter) {
+        String warning = FilterSlips.warning(filter);
+        if (warning != null) {
+            LOG.warn("{}: {}", consumer, warning);
+        }
     }
 
     /** @param onNews called on the client's threads when something changed */

@@ -59,6 +59,7 @@ public final class FetchingPullConsumer implements PullConsumer {
         this.offsets = offsets;
         this.interceptors = new Interceptors(options.interceptors());
         this.onClose = onClose;
+        ConsumerParts.warnOfFilter("pull consumer", options.filter().text());
     }
 
     @Override

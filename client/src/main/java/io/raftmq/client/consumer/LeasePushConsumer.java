@@ -49,7 +49,8 @@ public final class LeasePushConsumer implements PushConsumer {
         this.listening = listening;
         this.routes = parts.routes();
         this.threads = parts.threads();
-        this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
+        this.membership =
+                parts.membership(options.group(), options.revision(), options.subscriptions(), options.orderly());
         this.calls = parts.leaseCalls(membership, parts.startPositions(options.startFrom()), Ordering.of(options));
         this.topics = parts.consumedTopics(options.subscriptions().keySet());
         this.onClose = onClose;

@@ -65,7 +65,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
     public LeaseSimpleConsumer(SimpleConsumerOptions options, ConsumerParts parts, Runnable onClose) {
         this.routes = parts.routes();
         this.threads = parts.threads();
-        this.membership = parts.membership(options.group(), options.revision(), options.subscriptions());
+        this.membership = parts.membership(options.group(), options.revision(), options.subscriptions(), false);
         this.calls = parts.leaseCalls(membership, parts.startPositions(options.startFrom()), Ordering.ONE_BY_ONE);
         this.watches = parts.watches(calls);
         this.topics = parts.consumedTopics(options.subscriptions().keySet());

@@ -5,6 +5,7 @@ import io.raftmq.client.BatchResult;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ final class PartitionWork {
                 message.view(),
                 message.attempt(),
                 failure.note().isEmpty() ? "" : ": ",
-                failure.note());
+                Printable.line(failure.note()));
         finish(message);
     }
 

@@ -4,6 +4,7 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.ErrorCode.Retry;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.LeaderHint;
 import java.util.concurrent.CompletionException;
@@ -193,6 +194,6 @@ public final class RequestException extends RuntimeException {
 
     /** Code, kind and message, for a log line. */
     public String summary() {
-        return code + " (" + retry + "): " + getMessage();
+        return code + " (" + retry + "): " + Printable.line(getMessage());
     }
 }

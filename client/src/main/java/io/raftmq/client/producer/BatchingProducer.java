@@ -14,22 +14,28 @@ import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.Routes;
+import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@link Producer}: checks a message, makes room for it, and hands it to its topic's senders. */
 public final class BatchingProducer implements Producer {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchingProducer.class);
     private static final Duration MAX_AHEAD = Duration.ofDays(366);
 
     private final ProducerOptions options;
@@ -51,6 +57,7 @@ public final class BatchingProducer implements Producer {
     private final RouteSearch routeSearch;
     private final ConcurrentHashMap<String, TopicSenders> topics = new ConcurrentHashMap<>();
     private volatile boolean closed;
+    private volatile boolean warnedOfTag;
 
     /**
      * A producer.
@@ -93,13 +100,29 @@ public final class BatchingProducer implements Producer {
 
     @Override
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
-        PendingSend send = new PendingSend(false);
+        return started(message, new PendingSend(false), options.failWhenFull());
+    }
+
+    /** Whatever keeps the message from being sent is its result, so that the rest of a list is not affected. */
+    private PendingSend started(Message message, PendingSend send, boolean failWhenFull) {
+        Objects.requireNonNull(message, "message must not be null");
         try {
-            dispatch(message, send, options.failWhenFull());
+            dispatch(message, send, failWhenFull);
         } catch (RaftMqException e) {
             send.completeExceptionally(e);
+        } catch (RuntimeException e) { // from the partition selector
+            send.completeExceptionally(new RaftMqException(
+                    FailureCode.INVALID_ARGUMENT,
+                    false,
+                    false,
+                    "the message to topic " + message.topic() + " was not sent: " + e,
+                    e));
         }
         return send;
+    }
+
+    private static void requireNoNulls(List<Message> messages) {
+        messages.forEach(message -> Objects.requireNonNull(message, "the list of messages must not contain null"));
     }
 
     @Override
@@ -125,26 +148,26 @@ public final class BatchingProducer implements Producer {
         }
     }
 
-    /** Sends all, and waits for the end of each. */
+    /** Sends all, and waits until each has ended or the thread is interrupted. */
     private List<PendingSend> ended(List<Message> messages) {
+        requireNoNulls(messages);
         List<PendingSend> sends = new ArrayList<>(messages.size());
         for (Message message : messages) {
-            PendingSend send = new PendingSend(true);
-            try {
-                dispatch(message, send, false);
-            } catch (RaftMqException e) {
-                send.completeExceptionally(e);
-            }
-            sends.add(send);
+            sends.add(started(message, new PendingSend(true), false));
         }
-        CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new))
-                .handle((nothing, failure) -> null)
-                .join();
+        try {
+            CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new)).get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // so each send still in flight reports INTERRUPTED
+        } catch (ExecutionException e) {
+            // Each send reports its own failure.
+        }
         return sends;
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages) {
+        requireNoNulls(messages);
         List<CompletableFuture<SendReceipt>> sends =
                 messages.stream().map(this::sendAsync).toList();
         return CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new))
@@ -180,6 +203,7 @@ public final class BatchingProducer implements Producer {
             throw new RaftMqException(FailureCode.CLOSED, false, false, "the producer is closed");
         }
         refuseTooFar(message);
+        warnOfTag(message);
         MessageRecord encoded = encode(message);
         int size = RecordBatchBuilder.sizeOf(encoded);
         if (size > options.maxMessageBytes()) {
@@ -209,6 +233,14 @@ public final class BatchingProducer implements Producer {
             if (!taken) {
                 buffer.release(size, 1);
             }
+        }
+    }
+
+    private void warnOfTag(Message message) {
+        String tag = message.tag();
+        if (tag != null && !warnedOfTag && FilterSlips.isHardToMatch(tag)) {
+            warnedOfTag = true;
+            LOG.warn("topic {}: tag [{}] {}", message.topic(), Printable.line(tag), FilterSlips.HARD_TO_MATCH);
         }
     }
 

@@ -54,6 +54,7 @@ import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -129,6 +130,7 @@ final class NettyClient implements RaftMqClient {
     @Override
     public TransactionProducer transactionProducer(
             TransactionProducerOptions producerOptions, TransactionChecker checker) {
+        Objects.requireNonNull(checker, "checker must not be null");
         Producer halves = producer(producerOptions.sending(), CheckedProducer.terms(producerOptions));
         CheckedProducer producer = child(
                 Stage.SERVICES,
@@ -145,12 +147,14 @@ final class NettyClient implements RaftMqClient {
 
     @Override
     public PushConsumer pushConsumer(PushConsumerOptions consumerOptions, MessageListener listener) {
+        Objects.requireNonNull(listener, "listener must not be null");
         Listening one = Listening.toEach(new Interceptors(consumerOptions.interceptors()).around(listener));
         return pushConsumer(consumerOptions, one);
     }
 
     @Override
     public PushConsumer pushBatchConsumer(PushConsumerOptions consumerOptions, BatchMessageListener listener) {
+        Objects.requireNonNull(listener, "listener must not be null");
         Listening many = new Listening(
                 new Interceptors(consumerOptions.interceptors()).around(listener),
                 consumerOptions.batchSize(),
@@ -190,6 +194,7 @@ final class NettyClient implements RaftMqClient {
 
     @Override
     public StreamConsumer streamConsumer(StreamConsumerOptions consumerOptions, AssignmentListener listener) {
+        Objects.requireNonNull(listener, "listener must not be null");
         return child(
                 Stage.POLLED_CONSUMERS,
                 onClose -> new GroupStreamConsumer(consumerOptions, listener, parts, onClose),

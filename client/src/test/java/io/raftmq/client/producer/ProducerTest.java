@@ -105,6 +105,27 @@ class ProducerTest {
     }
 
     @Test
+    void anInterruptEndsTheWaitForAList() {
+        cluster.createTopic("t", 1);
+        Producer producer = client.producer();
+        producer.send(message(0, "0"));
+        cluster.broker(1).freeze(true);
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(producer.sendEach(List.of(message(0, "1")))
+                            .get(0)
+                            .failure()
+                            .code())
+                    .isEqualTo(FailureCode.INTERRUPTED);
+            assertThatThrownBy(() -> producer.sendBatch(List.of(message(0, "2"))))
+                    .hasMessageStartingWith("INTERRUPTED");
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+            cluster.broker(1).freeze(false);
+        }
+    }
+
+    @Test
     void aTopicIsCreatedByTheFirstSendIfTheClusterAllowsIt() {
         assertThat(client.producer().send(Message.of("fresh", new byte[1])).offset())
                 .isZero();

@@ -17,6 +17,7 @@ import java.util.function.Function;
  * @param revision the application's own number of the subscriptions; 0 = none
  * @param subscriptions filter by topic name; "*" = everything
  * @param seen each of these topics as it was when the group subscribed to it; unknown of old groups
+ * @param copyOf identifies the clone or fork that created the group, until its first member joins; else empty
  */
 public record ConsumerGroup(
         String name,
@@ -25,12 +26,25 @@ public record ConsumerGroup(
         long version,
         long revision,
         SortedMap<String, String> subscriptions,
-        SortedMap<String, TopicSeen> seen) {
+        SortedMap<String, TopicSeen> seen,
+        String copyOf) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
         seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
+    }
+
+    /** A group that is not an unused copy. */
+    public ConsumerGroup(
+            String name,
+            GroupMode mode,
+            long firstVersion,
+            long version,
+            long revision,
+            SortedMap<String, String> subscriptions,
+            SortedMap<String, TopicSeen> seen) {
+        this(name, mode, firstVersion, version, revision, subscriptions, seen, "");
     }
 
     /** Whether the group was subscribed to the topic before it had that partition: all that lies there is for it. */
@@ -58,7 +72,7 @@ public record ConsumerGroup(
         return seen.size() == subscriptions.size()
                 ? this
                 : new ConsumerGroup(
-                        name, mode, firstVersion, version, revision, subscriptions, seen(subscriptions, now));
+                        name, mode, firstVersion, version, revision, subscriptions, seen(subscriptions, now), copyOf);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -78,6 +92,20 @@ public record ConsumerGroup(
     public ConsumerGroup with(
             long newRevision, SortedMap<String, String> newSubscriptions, Function<String, TopicSeen> now) {
         return new ConsumerGroup(
-                name, mode, firstVersion, version + 1, newRevision, newSubscriptions, seen(newSubscriptions, now));
+                name,
+                mode,
+                firstVersion,
+                version + 1,
+                newRevision,
+                newSubscriptions,
+                seen(newSubscriptions, now),
+                copyOf);
+    }
+
+    /** The group once a member has joined it. */
+    public ConsumerGroup joined() {
+        return copyOf.isEmpty()
+                ? this
+                : new ConsumerGroup(name, mode, firstVersion, version, revision, subscriptions, seen);
     }
 }

@@ -7,7 +7,7 @@ package io.raftmq.meta.record;
  * <ul>
  *   <li>1: the first
  *   <li>2: users
- *   <li>3: checks of replica integrity; waiting retries outside memory
+ *   <li>3: checks of replica integrity; waiting retries outside memory; the mark on a copied group
  * </ul>
  */
 public final class FeatureLevel {

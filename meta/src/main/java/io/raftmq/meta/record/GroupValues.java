@@ -17,7 +17,8 @@ public final class GroupValues {
                 .setMode(group.mode().getNumber())
                 .setFirstVersion(group.firstVersion())
                 .setVersion(group.version())
-                .setRevision(group.revision());
+                .setRevision(group.revision())
+                .setCopyOf(group.copyOf());
         group.subscriptions().forEach((topic, filter) -> value.addSubscriptions(subscription(group, topic, filter)));
         return value.build();
     }
@@ -54,6 +55,7 @@ public final class GroupValues {
                 value.getVersion(),
                 value.getRevision(),
                 subscriptions,
-                seen);
+                seen,
+                value.getCopyOf());
     }
 }

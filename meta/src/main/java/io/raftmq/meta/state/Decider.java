@@ -99,7 +99,7 @@ public final class Decider {
 
         GroupRules groups = new GroupRules(sessionMs);
         on(ApiKey.SUBSCRIBE, SubscribeRequest.class, groups::subscribe);
-        on(ApiKey.COPY_GROUP, CopyGroupRequest.class, groups::copy);
+        on(ApiKey.COPY_GROUP, CopyGroupRequest.class, GroupCopyRules::copy);
         on(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.class, groups::unsubscribe);
         on(ApiKey.LIST_GROUPS, ListGroupsRequest.class, (request, image, m, now) -> groups.list(image));
         on(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.class, groups::describe);

@@ -3,11 +3,13 @@ package io.raftmq.meta.state;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The live members of consumer groups, in the memory of the metadata group's leader. A new leader knows none of them
@@ -16,7 +18,7 @@ import java.util.function.LongPredicate;
  */
 public final class GroupMembers {
     /** When a member was heard of last, and the version of the subscriptions it has. */
-    private record Seen(long at, long version) {}
+    private record Seen(long at, long version, @Nullable Boolean orderly) {}
 
     private final long sessionMs;
     private long leaderSince;
@@ -24,6 +26,9 @@ public final class GroupMembers {
     private final Map<String, TreeMap<String, Seen>> lastSeen = new HashMap<>();
     /** Who said goodbye while this leader was new, by group. */
     private final Map<String, Set<String>> departed = new HashMap<>();
+
+    /** The marks of copies that no member has joined, where the feature level does not allow storing them. */
+    private final Map<String, String> copies = new HashMap<>();
 
     GroupMembers(long sessionMs, long now) {
         this.sessionMs = sessionMs;
@@ -37,8 +42,19 @@ public final class GroupMembers {
         }
     }
 
-    void seen(String group, String member, long version, long now) {
-        lastSeen.computeIfAbsent(group, name -> new TreeMap<>()).put(member, new Seen(now, version));
+    void copied(String group, String mark) {
+        copies.put(group, mark);
+    }
+
+    @Nullable
+    String copyOf(String group) {
+        return copies.get(group);
+    }
+
+    /** @param orderly null if the member does not say */
+    void seen(String group, String member, long version, @Nullable Boolean orderly, long now) {
+        copies.remove(group);
+        lastSeen.computeIfAbsent(group, name -> new TreeMap<>()).put(member, new Seen(now, version, orderly));
         Set<String> gone = departed.get(group);
         if (gone != null) {
             gone.remove(member);
@@ -56,6 +72,7 @@ public final class GroupMembers {
     }
 
     void forget(String group) {
+        copies.remove(group);
         lastSeen.remove(group);
         seenCreated.remove(group);
         departed.remove(group);
@@ -63,18 +80,23 @@ public final class GroupMembers {
 
     /** The members seen within a session. */
     SortedSet<String> live(String group, long now) {
-        return live(group, now, version -> true);
+        return live(group, now, seen -> true);
     }
 
     /** Those of them that have the subscriptions of that version. */
     SortedSet<String> live(String group, long version, long now) {
-        return live(group, now, has -> has == version);
+        return live(group, now, seen -> seen.version() == version);
     }
 
-    private SortedSet<String> live(String group, long now, LongPredicate ofVersion) {
+    /** Those of that version that stated this value of {@code orderly}. */
+    SortedSet<String> liveWithOrderly(String group, long version, boolean orderly, long now) {
+        return live(group, now, seen -> seen.version() == version && Objects.equals(seen.orderly(), orderly));
+    }
+
+    private SortedSet<String> live(String group, long now, Predicate<Seen> wanted) {
         TreeSet<String> live = new TreeSet<>();
         lastSeen.getOrDefault(group, new TreeMap<>()).forEach((member, seen) -> {
-            if (now - seen.at() < sessionMs && ofVersion.test(seen.version())) {
+            if (now - seen.at() < sessionMs && wanted.test(seen)) {
                 live.add(member);
             }
         });
@@ -107,7 +129,7 @@ public final class GroupMembers {
     void forgive(long pausedMs) {
         leaderSince += pausedMs;
         lastSeen.values()
-                .forEach(members ->
-                        members.replaceAll((member, seen) -> new Seen(seen.at() + pausedMs, seen.version())));
+                .forEach(members -> members.replaceAll(
+                        (member, seen) -> new Seen(seen.at() + pausedMs, seen.version(), seen.orderly())));
     }
 }

@@ -1,8 +1,6 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.proto.CopyGroupRequest;
-import io.raftmq.client.wire.proto.CopyGroupResponse;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.DeleteGroupResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
@@ -60,14 +58,18 @@ final class GroupRules {
         ConsumerGroup known = image.groups().get(name);
         ConsumerGroup group = known == null
                 ? created(request, wanted, image)
-                : changed(known, request, wanted, image, others, memory, now);
+                : changed(known.joined(), request, wanted, image, others, memory, now);
         if (known == null || known.subscribedChars() < group.subscribedChars()) {
             checkRoom(group, image);
         }
         if (known == null) {
             memory.members().created(name, now);
         }
-        memory.members().seen(name, member, group.version(), now);
+        Boolean orderly = request.hasOrderly() ? request.getOrderly() : null;
+        if (orderly != null) {
+            checkOrderly(group, member, orderly, memory, now);
+        }
+        memory.members().seen(name, member, group.version(), orderly, now);
         Map<GroupId, Long> released =
                 AssignmentRules.released(request.getReleasedList(), member, image.assignment(group));
         List<MetaRecord> records = new ArrayList<>();
@@ -76,6 +78,20 @@ final class GroupRules {
         }
         AssignmentRules.step(group, image, memory, released, now).ifPresent(records::add);
         return new Decision(records, after -> answer(group, member, after));
+    }
+
+    private static void checkOrderly(
+            ConsumerGroup group, String member, boolean orderly, LeaderMemory memory, long now) {
+        SortedSet<String> others = memory.members().liveWithOrderly(group.name(), group.version(), !orderly, now);
+        others.remove(member);
+        if (!others.isEmpty()) {
+            throw new MetaException(
+                    ErrorCode.SUBSCRIPTION_CONFLICT,
+                    "in group " + group.name() + " member " + others.first() + " has orderly=" + !orderly
+                            + ", but member "
+                            + member + " has orderly=" + orderly
+                            + ": configure all members alike, or give the new ones a higher revision");
+        }
     }
 
     private static ConsumerGroup created(
@@ -89,7 +105,7 @@ final class GroupRules {
     }
 
     /** Small subscriptions are bounded by the number of groups. */
-    private static void checkRoom(ConsumerGroup group, MetadataImage image) {
+    static void checkRoom(ConsumerGroup group, MetadataImage image) {
         long chars = group.subscribedChars();
         if (chars <= Bounds.SMALL_SUBSCRIPTIONS) {
             return;
@@ -151,30 +167,6 @@ final class GroupRules {
                 AssignmentRules.step(group, image, memory, Map.of(), now).stream()
                         .toList(),
                 after -> UnsubscribeResponse.getDefaultInstance());
-    }
-
-    /** Makes a group like another, without members; one that is like it already, and has none, is as good. */
-    Decision copy(CopyGroupRequest request, MetadataImage image, LeaderMemory memory, long now) {
-        ConsumerGroup source = present(image, request.getSource());
-        String name = Bounds.name("group", request.getTarget());
-        CopyGroupResponse answer = CopyGroupResponse.getDefaultInstance();
-        ConsumerGroup there = image.groups().get(name);
-        if (there != null) {
-            boolean alike = there.mode() == source.mode()
-                    && there.subscriptions().equals(source.subscriptions())
-                    && memory.members().live(name, now).isEmpty();
-            if (alike) {
-                return Decision.unchanged(answer);
-            }
-            throw new MetaException(ErrorCode.GROUP_EXISTS, "group " + name + " already exists: choose another name");
-        }
-        Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
-        memory.members().created(name, now);
-        long version = image.cluster().subscriptionFloor() + 1;
-        ConsumerGroup made = new ConsumerGroup(
-                name, source.mode(), version, version, source.revision(), source.subscriptions(), source.seen());
-        checkRoom(made, image);
-        return new Decision(List.of(subscribed(made)), after -> answer);
     }
 
     Decision list(MetadataImage image) {
@@ -281,7 +273,7 @@ final class GroupRules {
         return wanted;
     }
 
-    private static MetaRecord subscribed(ConsumerGroup group) {
+    static MetaRecord subscribed(ConsumerGroup group) {
         return MetaRecord.newBuilder()
                 .setGroupSubscribed(GroupSubscribed.newBuilder().setGroup(GroupValues.of(group)))
                 .build();
@@ -302,7 +294,7 @@ final class GroupRules {
         return all.length() <= 500 ? all : all.substring(0, 500) + "...";
     }
 
-    private static ConsumerGroup present(MetadataImage image, String name) {
+    static ConsumerGroup present(MetadataImage image, String name) {
         return image.group(name)
                 .orElseThrow(
                         () -> new MetaException(ErrorCode.UNKNOWN_GROUP, "no consumer group " + Bounds.quoted(name)));

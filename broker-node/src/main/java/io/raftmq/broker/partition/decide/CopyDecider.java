@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.ModeRecord.PutGroup;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.GroupPicture;
 import io.raftmq.broker.partition.result.Copied;
@@ -8,6 +9,10 @@ import io.raftmq.broker.partition.state.Checkpoints;
 import io.raftmq.broker.partition.state.Checkpoints.Found;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import org.jspecify.annotations.Nullable;
 
 /** Copies of groups: one goes on from where another stands, or stood at a time. */
 final class CopyDecider {
@@ -35,38 +40,56 @@ final class CopyDecider {
 
     /** @param version of the copy's subscriptions */
     Decision<Copied> decide(CopyProgressRequest request, long version, long nowMs) {
+        boolean dryRun = !request.getDryRunTarget().isEmpty();
+        String target = dryRun ? request.getDryRunTarget() : request.getTarget();
         Decision.Refused<Copied> refused = Checks.first(
                 pipeline.refused(),
                 Checks.group(request.getSource()),
-                Checks.group(request.getTarget()),
+                Checks.group(target),
                 Checks.within("at_ms", request.getAtMs(), 0, Long.MAX_VALUE));
         if (refused != null) {
             return refused;
         }
-        if (request.getSource().equals(request.getTarget())) {
+        if (request.getSource().equals(target)) {
             return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "a group cannot be copied onto itself", 0);
         }
         long time = pipeline.time(nowMs);
+        Copied existing = new Copied(offsetOf(opener.find(target)), 0);
+        if (existing.offset() >= 0 && (dryRun || request.getKeepExisting())) {
+            return pipeline.afterAll(existing);
+        }
         ConsumerGroup source = opener.find(request.getSource());
         if (source == null) {
             return pipeline.afterAll(Copied.NOTHING); // it has not been here, so the copy was not either
         }
         if (request.getAtMs() == 0 || request.getAtMs() >= time) {
-            if (source.outstanding().runs() > MAX_RUNS) {
+            if (dryRun) {
+ return pipeline.afterAll(Copied.NOTHING);
+ }
+ if (source.outstanding().runs() > MAX_RUNS) {
                 warnings.warn(
-                        "copy " + request.getTarget(),
-                        "consumer group " + request.getTarget() + " takes over the first " + MAX_RUNS + " of the "
+                        "copy " + target,
+                        "consumer group " + target + " takes over the first " + MAX_RUNS + " of the "
                                 + source.outstanding().runs() + " outstanding runs of " + source.name()
                                 + "; it receives all later messages again, also those that were acked",
                         time);
             }
-            return put(request.getTarget(), version, new Found(time, GroupPicture.of(source, MAX_RUNS)), time);
+            return put(target, version, new Found(time, GroupPicture.of(source, MAX_RUNS)), time);
         }
-        Found then = checkpoints.at(source.number(), request.getAtMs());
-        if (then == null) {
+        Found found = checkpoints.at(source.number(), request.getAtMs());
+        if (found == null) {
             return unknown(source, request.getAtMs());
         }
-        return put(request.getTarget(), version, then, time);
+        return dryRun ? pipeline.afterAll(Copied.NOTHING) : put(target, version, found, time);
+    }
+
+    /** Negative if the group has no progress here. */
+    private static long offsetOf(@Nullable ConsumerGroup group) {
+        if (group == null) {
+            return -1;
+        }
+        CommittedOffset committed = group.committed();
+        return Math.max(group.cursor(), committed == null ? -1 : committed.offset());
     }
 
     private Decision<Copied> put(String target, long version, Found found, long time) {
@@ -88,10 +111,15 @@ final class CopyDecider {
         long earliest = checkpoints.earliest(source.number());
         return new Decision.Refused<>(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                "the position of group " + source.name() + " at " + atMs + " is not known; "
+                "the position of group " + source.name() + " at " + utc(atMs) + " is not known; "
                         + (earliest < 0
                                 ? "only its current position is available"
-                                : "the earliest known position is at " + earliest),
+                                : "the earliest known position is at " + utc(earliest)),
                 0);
+    }
+
+    private static String utc(long ms) {
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(LocalDateTime.ofEpochSecond(ms / 1_000, 0, ZoneOffset.UTC))
+                + 'Z';
     }
 }

@@ -22,8 +22,9 @@ final class CopyProgressHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         CopyProgressRequest request = call.header(CopyProgressRequest.parser());
+        String target = request.getDryRunTarget().isEmpty() ? request.getTarget() : request.getDryRunTarget();
         GroupNames.inPartition(request.getSource(), ""); // refuses what no group is called
-        GroupNames.inPartition(request.getTarget(), "");
+        GroupNames.inPartition(target, "");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {
             return;
@@ -36,9 +37,9 @@ final class CopyProgressHandler implements ApiHandler {
                             + " is a broadcast group: only its members have offsets, so there is no group progress to copy");
             return;
         }
-        long version = partitions.subscriptionVersion(request.getTarget());
+        long version = partitions.subscriptionVersion(target);
         partition.submit(call, leader -> {
-            if (leader.isRidOfDeleted(call, request.getTarget(), partitions.image())) {
+            if (leader.isRidOfDeleted(call, target, partitions.image())) {
                 leader.settle(
                         call,
                         leader.leader().decideCopy(request, version, leader.nowMs()),

@@ -45,9 +45,11 @@ final class FetchHandler implements ApiHandler {
             return;
         }
         boolean letters = !request.getDeadLettersOf().isEmpty();
-        InvalidRequestException.require(
-                !letters || (filter == Filter.ALL && !request.hasFence()),
-                "a dead letter fetch cannot have a filter or a fence");
+        if (letters && filter != Filter.ALL) {
+            call.fail(ErrorCode.BAD_FILTER, "a dead letter queue cannot be filtered: read it without a filter");
+            return;
+        }
+        InvalidRequestException.require(!letters || !request.hasFence(), "a dead letter fetch cannot have a fence");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null || !flow.admitsReceive(call, request.getTopicUid(), Fences.group(request))) {
             return;

@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.group.SharedProgress;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
@@ -28,14 +29,16 @@ final class FetchOffsetHandler implements ApiHandler {
         String group = GroupNames.inPartition(request.getGroup(), request.getDeadLettersOf());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
-            partition.submitAfterReadBarrier(call, leader -> call.answer(answer(leader.machine(), group, request)));
+            partition.submitAfterReadBarrier(call, leader -> call.answer(answer(leader, group, request)));
         }
     }
 
-    private static FetchOffsetResponse answer(PartitionMachine machine, String group, FetchOffsetRequest request) {
+    private static FetchOffsetResponse answer(LeaderContext leader, String group, FetchOffsetRequest request) {
+        PartitionMachine machine = leader.machine();
         String deadLettersOf = request.getDeadLettersOf();
         FetchOffsetResponse.Builder answer = FetchOffsetResponse.newBuilder()
                 .setOffset(NONE)
+                .setFiltered(leader.filtered().of(group))
                 .setEndOffset(
                         deadLettersOf.isEmpty()
                                 ? machine.endOffset()

@@ -188,7 +188,20 @@ final class FilteredFetch implements Poll {
             header.addBatches(refs.get(i).toBuilder()
                     .addAllPassing(SlotRuns.of(passing.get(i).get(0, count), count)));
         }
+        if (group != null) {
+            leader.filtered().add(group, request.getOffset(), header.getNextOffset(), from -> countPassing(sent, from));
+        }
         flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
         leader.answerWithBatches(call, header.build(), sent);
+    }
+
+    private long countPassing(List<QueueEntry> sent, long from) {
+        long count = 0;
+        for (int i = 0; i < sent.size(); i++) {
+            QueueEntry batch = sent.get(i);
+            int first = (int) Math.min(batch.count(), Math.max(0, from - batch.baseOffset()));
+            count += passing.get(i).get(first, batch.count()).cardinality();
+        }
+        return count;
     }
 }

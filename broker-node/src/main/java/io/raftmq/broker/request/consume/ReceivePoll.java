@@ -2,6 +2,7 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.Screen;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
@@ -169,7 +170,11 @@ final class ReceivePoll implements Poll {
             return leader.leader().decideReceive(allowed, leader.nowMs());
         }
         Sifting sifting = known == null ? Sifting.nothingKnown() : new Sifting(known.screen(), last);
-        return leader.leader().decideReceive(allowed, sifting, leader.nowMs());
+        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, leader.nowMs());
+        Screen screen = sifting.screen(); // begins where the cursor was
+        long to = Math.min(screen.end(), leader.leader().siftFrom(request.getGroup()));
+        leader.filtered().add(request.getGroup(), screen.first(), to, from -> screen.countPassing(from, to));
+        return decision;
     }
 
     private void settled(LeaderContext leader, Outcome outcome, Received received, boolean last) {

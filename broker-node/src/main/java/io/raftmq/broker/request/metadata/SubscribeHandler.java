@@ -2,6 +2,7 @@ package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.BadFilterException;
+import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCompiler;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
@@ -20,7 +21,14 @@ final class SubscribeHandler implements ApiHandler {
     public void handle(Call call) {
         for (Subscription subscription : call.header(SubscribeRequest.parser()).getSubscriptionsList()) {
             try {
-                FilterCompiler.compile(subscription.getFilter());
+                if (FilterCompiler.compile(subscription.getFilter()) != Filter.ALL
+                        && subscription.getTopic().startsWith("%DLQ%")) {
+                    call.fail(
+                            ErrorCode.BAD_FILTER,
+                            subscription.getTopic()
+                                    + " is a dead letter queue, which cannot be filtered: subscribe to it without a filter");
+                    return;
+                }
             } catch (BadFilterException e) {
                 call.fail(
                         ErrorCode.BAD_FILTER, "the filter of topic " + subscription.getTopic() + ": " + e.getMessage());

@@ -2,6 +2,7 @@ package io.raftmq.client.cli.support;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ public final class Json {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return text.toString();
+        return Printable.line(text); // Jackson escapes only the controls below U+0020
     }
 
     /** A map of alternating names and values, in their order. */

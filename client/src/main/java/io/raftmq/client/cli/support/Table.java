@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.support;
 
+import io.raftmq.client.wire.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,13 +9,13 @@ public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
     public Table(String... titles) {
-        rows.add(List.of(titles));
+        row((Object[]) titles);
     }
 
     public Table row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
-            row.add(String.valueOf(cell));
+            row.add(Printable.line(cell));
         }
         rows.add(row);
         return this;

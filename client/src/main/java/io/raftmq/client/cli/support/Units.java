@@ -56,6 +56,19 @@ public final class Units {
         }
     }
 
+    /** As {@link SizeConverter}, but a small number needs its unit: {@code 10} in place of {@code 10GiB} would delete nearly everything. */
+    public static final class RetentionSizeConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            long bytes = size(text);
+            if (bytes > 1 && bytes <= 1_024 && text.matches("\\d+")) {
+                throw new TypeConversionException("'" + text + "' has no unit; write " + text + "GiB or " + text
+                        + "MiB, or " + text + "B for bytes");
+            }
+            return bytes;
+        }
+    }
+
     /** A duration as it would be written on the command line. */
     public static String text(Duration duration) {
         long millis = duration.toMillis();

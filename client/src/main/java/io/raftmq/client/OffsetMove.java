@@ -1,0 +1,19 @@
+package io.raftmq.client;
+
+/**
+ * What a reset does in one partition; see {@link Admin#previewReset(String, String, StartFrom)}.
+ *
+ * @param before the group's progress before the reset
+ * @param offset the next offset to consume after it
+ */
+public record OffsetMove(GroupDescription.Progress before, long offset) {
+
+    public TopicPartition partition() {
+        return before.partition();
+    }
+
+    /** The group's lag after the reset. Less than {@code before().lag()} means that messages are skipped. */
+    public long lag() {
+        return Math.max(0, before.endOffset() - offset);
+    }
+}
