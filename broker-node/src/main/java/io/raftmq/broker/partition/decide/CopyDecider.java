@@ -64,9 +64,9 @@ final class CopyDecider {
         }
         if (request.getAtMs() == 0 || request.getAtMs() >= time) {
             if (dryRun) {
- return pipeline.afterAll(Copied.NOTHING);
- }
- if (source.outstanding().runs() > MAX_RUNS) {
+                return pipeline.afterAll(Copied.NOTHING);
+            }
+            if (source.outstanding().runs() > MAX_RUNS) {
                 warnings.warn(
                         "copy " + target,
                         "consumer group " + target + " takes over the first " + MAX_RUNS + " of the "
