@@ -8,318 +8,340 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's administration. Every call waits for its answer, retries for up to {@link ClientOptions#adminTimeout()}
- * what can be retried safely, and throws {@link RaftMqException} otherwise. Thread-safe.
+ * Administers a cluster. Every call blocks until it has a response. It retries what is safe to retry for up to
+ * {@link ClientOptions#adminTimeout()}, and otherwise throws {@link RaftMqException}. Thread-safe.
  */
 public interface Admin {
 
     /**
-     * Creates a topic, and returns once the metadata group has it; its partitions elect their leaders a little later.
+     * Creates a topic. Returns once the metadata group has committed it; its partitions elect their leaders shortly
+     * afterwards.
      *
-     * @param partitions 1 to 10,000
-     * @throws RaftMqException TOPIC_EXISTS, INVALID_NAME, INVALID_PLACEMENT
+     * @param partitions the number of partitions, 1 to 10,000
+     * @throws RaftMqException TOPIC_EXISTS, INVALID_NAME or INVALID_PLACEMENT
      */
     TopicDescription createTopic(String name, int partitions, TopicSettings settings);
 
-    /** The names of all topics, sorted. */
+    /** Returns the names of all topics, sorted. */
     List<String> listTopics();
 
-    /** The topic, or empty if there is none of that name. */
+    /** Describes a topic, or returns empty if it does not exist. */
     Optional<TopicDescription> describeTopic(String name);
 
     /**
-     * Changes a topic.
+     * Changes a topic's partition count or settings.
      *
-     * @param partitions the new number, only more; 0 = as it is
-     * @param change what is not null in it
+     * @param partitions the new number of partitions, which can only grow; 0 leaves it unchanged
+     * @param change the settings to change; null components are left unchanged
      */
     TopicDescription alterTopic(String name, int partitions, TopicSettings change);
 
-    /** Deletes a topic with all its messages. */
+    /** Deletes a topic and all its messages. */
     void deleteTopic(String name);
 
-    /** Nodes, their state, and who leads the metadata group. */
+    /** Returns the nodes, their state and the leader of the metadata group. */
     ClusterDescription describeCluster();
 
-    /** Changes what is not null in {@code change}; returns what holds then. */
+    /** Applies the non-null components of {@code change} and returns the resulting settings. */
     ClusterSettings alterCluster(ClusterSettings change);
 
-    /** The names of all consumer groups, sorted. */
+    /** Returns the names of all consumer groups, sorted. */
     List<String> listGroups();
 
-    /** The group, or empty if there is none of that name. */
+    /** Describes a consumer group, or returns empty if it does not exist. */
     Optional<GroupDescription> describeGroup(String group);
 
     /**
-     * Changes what is not null in {@code change}, whether the group has had a member yet or not.
+     * Applies the non-null components of {@code change} to a consumer group. The group need not have had a member yet.
      *
-     * @return all of the group's settings then
-     * @throws RaftMqException INVALID_ARGUMENT, INVALID_NAME
+     * @return all of the group's settings after the change
+     * @throws RaftMqException INVALID_ARGUMENT or INVALID_NAME
      */
     GroupSettings alterGroup(String group, GroupSettings change);
 
     /**
-     * A page of a group's dead letters with their messages.
+     * Returns a page of a group's dead letters, with their messages.
      *
-     * @param after where the page begins, as the one before it said; null: at the first
-     * @param max 1 to 10,000 letters
-     * @throws RaftMqException UNKNOWN_GROUP if the filter names no topic and the group subscribes to none
+     * @param after the previous page's {@link DeadLetterPage#next()}, or null for the first page
+     * @param max the page size, 1 to 10,000
+     * @throws RaftMqException UNKNOWN_GROUP if the filter names no topic and the group has no subscriptions
      */
     DeadLetterPage deadLetters(String group, DeadLetterFilter filter, DeadLetterPage.@Nullable Position after, int max);
 
     /**
-     * Sends dead letters to their group again, to no other: each message is delivered as if for the first time, and is no
-     * dead letter any more. One at a time of both, however leaders change meanwhile. Its time to live no longer applies.
+     * Resends dead letters to their own group only. Each message leaves the dead letter queue and is delivered as if
+     * for the first time. The two steps are atomic, even across a failover. The message's time to live no longer
+     * applies.
      *
-     * @return how many; those do not count that were taken by an attempt of this call whose answer was lost
+     * @return the number resent, excluding any that were resent by a request whose response was lost
      */
     long resendDeadLetters(String group, DeadLetterFilter filter);
 
     /**
      * Deletes dead letters.
      *
-     * @return how many; those do not count that were taken by an attempt of this call whose answer was lost
+     * @return the number deleted, excluding any that were deleted by a request whose response was lost
      */
     long deleteDeadLetters(String group, DeadLetterFilter filter);
 
-    /** How far the group has come in each partition of a topic. */
+    /** Returns a group's progress in each partition of a topic. */
     List<GroupDescription.Progress> groupProgress(String group, String topic);
 
-    /** Forgets a group and its offsets. */
+    /** Deletes a consumer group and its offsets. */
     void deleteGroup(String group);
 
     /**
-     * Moves a group's progress in every partition of a topic; what was outstanding there is forgotten.
+     * Moves a group's offset in every partition of a topic, and discards its outstanding deliveries there.
      *
      * @return the new offset of each partition
-     * @throws RaftMqException UNKNOWN_GROUP, as with every reset, if the group has had no consumer yet: its first one begins where
-     *     its own options say; INVALID_ARGUMENT if it does not subscribe to the topic, or the time is more than 5 minutes ahead
+     * @throws RaftMqException UNKNOWN_GROUP, as for every reset, if the group has never had a consumer; its first
+     *     consumer starts where its options say. INVALID_ARGUMENT if it does not subscribe to the topic, or the time is
+     *     more than 5 minutes ahead
      */
     Map<TopicPartition, Long> resetOffset(String group, String topic, StartFrom to);
 
     /**
-     * Moves a group's progress in one partition to an offset, within what is retained. As with every reset, its consumers
-     * go on from there by themselves.
+     * Moves a group's offset in one partition. As with every reset, running consumers continue from there
+     * automatically.
      *
-     * @return the new offset: another than the given one if that is not retained
+     * @return the new offset, which is the given one clamped to the retained range
      * @throws RaftMqException OFFSET_OUT_OF_RANGE if the offset is beyond the end and looks like a timestamp or a date
      */
     long resetOffset(String group, TopicPartition partition, long offset);
 
     /**
-     * Moves a group's progress in one partition.
+     * Moves a group's offset in one partition to the earliest message, the end or a time.
      *
      * @return the new offset
      */
     long resetOffset(String group, TopicPartition partition, StartFrom to);
 
     /**
-     * What {@link #resetOffset(String, String, StartFrom)} would do now, with the same refusals. Changes nothing. For
-     * {@link #skipBacklog}, pass {@link StartFrom#latest()}.
+     * Returns what {@link #resetOffset(String, String, StartFrom)} would do now, and fails in the same cases. It
+     * changes nothing. For {@link #skipBacklog}, pass {@link StartFrom#latest()}.
      */
     default List<OffsetMove> previewReset(String group, String topic, StartFrom to) {
         throw new UnsupportedOperationException("previewReset");
     }
 
-    /** What {@link #resetOffset(String, TopicPartition, StartFrom)} would do now. Changes nothing. */
+    /** Returns what {@link #resetOffset(String, TopicPartition, StartFrom)} would do now. It changes nothing. */
     default OffsetMove previewReset(String group, TopicPartition partition, StartFrom to) {
         throw new UnsupportedOperationException("previewReset");
     }
 
-    /** What {@link #resetOffset(String, TopicPartition, long)} would do now. Changes nothing. */
+    /** Returns what {@link #resetOffset(String, TopicPartition, long)} would do now. It changes nothing. */
     default OffsetMove previewReset(String group, TopicPartition partition, long offset) {
         throw new UnsupportedOperationException("previewReset");
     }
 
     /**
-     * Skips everything the group has not consumed of a topic; the same as a reset to the latest.
+     * Skips all messages of a topic that the group has not consumed. This is a reset to the latest offset.
      *
      * @return the new offset of each partition
      */
     Map<TopicPartition, Long> skipBacklog(String group, String topic);
 
     /**
-     * Makes a group that goes on from where another one stands, in every partition that it subscribes to: with its cursor
-     * and its outstanding messages, leased ones as handed back. The partitions are copied one after the other, each as it
-     * is at that moment; repeat the call if it fails in between: until a member has joined the copy, a repeat copies the
-     * missing partitions and leaves the others alone. The copy gets the source's settings unless it was given its own before.
+     * Creates a group with the progress of another one in every subscribed partition. The cursor and outstanding
+     * messages are copied, and leased messages become available in the copy. Partitions are copied one after another,
+     * each at its own moment. The copy gets the source's settings unless it already has its own.
      *
-     * @param target a name that no group has
-     * @throws RaftMqException UNKNOWN_GROUP, GROUP_EXISTS (whether its consumers run or not), WRONG_GROUP_MODE for broadcast groups
+     * <p>Repeat the call if it fails midway. Until a member has joined the copy, a repeat copies only the missing
+     * partitions.
+     *
+     * @param target an unused group name
+     * @throws RaftMqException UNKNOWN_GROUP, GROUP_EXISTS (whether or not its consumers are running), or
+     *     WRONG_GROUP_MODE for a broadcast group
      */
     List<GroupCopy> cloneGroup(String source, String target);
 
     /**
-     * As {@link #cloneGroup}, from where the source stood at a time: at the last full minute before it in which the source
-     * had moved. So the copy repeats at most what the source did within that minute, and skips nothing. Known for three
-     * days back.
+     * Like {@link #cloneGroup}, but copies the source as it was at a time in the last three days. The copy starts from
+     * the last full minute before that time in which the source made progress. It repeats at most what the source
+     * consumed within that minute, and skips nothing.
      *
-     * @throws RaftMqException OFFSET_OUT_OF_RANGE if it is not known (any more) where the source stood then; no group is
+     * @throws RaftMqException OFFSET_OUT_OF_RANGE if the source's progress at that time is not known; no group is
      *     created in that case
      */
     List<GroupCopy> forkGroup(String source, String target, Instant at);
 
     /**
-     * Stored messages, partition by partition and in order within each, fetched page by page as the stream is read; it may
-     * be as long as what is retained. By key or unique id, what is held back (timed, or half a transaction) is found
-     * too, first of all, under ids that say so ({@link MessageId#held}); what becomes visible meanwhile may be found
-     * twice. By time or filter it is found once it is visible. Reading throws {@link RaftMqException}: UNKNOWN_TOPIC, BAD_FILTER.
+     * Finds stored messages, partition by partition and in order within each. Pages are fetched as the stream is read,
+     * and the stream may cover everything that is retained.
+     *
+     * <p>A query by key or unique id also finds pending delayed and half messages. They come first, with
+     * {@link MessageId#held} ids, and one that becomes visible during the query may appear twice. A query by time or
+     * filter finds only visible messages.
+     *
+     * <p>Reading the stream throws {@link RaftMqException} with UNKNOWN_TOPIC or BAD_FILTER if the query is invalid.
      */
     Stream<MessageView> find(MessageQuery query);
 
-    /** The stored message, also one that is held back; empty if it is not retained (any more) or was never there. */
+    /**
+     * Returns a stored message, including a pending delayed or half message, or empty if it is no longer retained or
+     * never existed.
+     */
     Optional<MessageView> message(MessageId id);
 
     /**
-     * A message's story: where it is, where each consumer group stands with it, and what happened to it. Read from the
-     * partition's replicated state, so it survives every change of leader; what is remembered, and for how long, is said at
-     * {@link GroupTrace}.
+     * Returns a message's trace: where it is, its status in each consumer group, and what happened to it. The trace is
+     * read from the partition's replicated state, so it survives failovers. {@link GroupTrace} describes how long
+     * events are kept.
      *
-     * @param id also one of a held message, which is followed into the queue
-     * @return empty if the id's topic is gone
+     * @param id the message's id; the id of a delayed or half message still works after it becomes visible
+     * @return the trace, or empty if the topic was deleted
      */
     Optional<MessageTrace> trace(MessageId id);
 
     /**
-     * The story of the message at an offset.
+     * Returns the trace of the message at an offset.
      *
-     * @throws RaftMqException UNKNOWN_TOPIC, UNKNOWN_PARTITION
+     * @throws RaftMqException UNKNOWN_TOPIC or UNKNOWN_PARTITION
      */
     MessageTrace trace(TopicPartition partition, long offset);
 
     /**
-     * Delivers one message to one shared group again, and to no other: as if it had never been delivered, whether it was
-     * acked, is a dead letter (and then is none any more), or waits for its next attempt. Done once, however often the
-     * request has to be repeated. A message of a message group that was acked, or a dead letter, comes outside of the
-     * group's order; one that waits keeps its place in it.
+     * Redelivers one message to one shared group, as if it had never been delivered. The message may be acknowledged,
+     * waiting for a retry, or a dead letter, which then leaves the dead letter queue. Its time to live no longer
+     * applies. The client's retries of this request take effect once.
      *
-     * @return false if there was nothing to do: the group has not come to the message yet, or it waits its turn behind
+     * <p>A message that is waiting for a retry keeps its place in its message group. An acknowledged message or a dead
+     * letter is delivered outside that order.
+     *
+     * @return false if there was nothing to do, because the group has not reached the message or it is waiting behind
      *     others of its message group
-     * @throws IllegalArgumentException if the id is that of a held message
-     * @throws RaftMqException MESSAGE_LEASED if a member has it now; MESSAGE_GONE if retention has passed it, or if it
-     *     has expired and the group has not reached it (otherwise its time to live no longer applies);
-     *     UNKNOWN_GROUP if the group has received nothing in the partition; WRONG_GROUP_MODE; OFFSET_OUT_OF_RANGE;
-     *     UNKNOWN_TOPIC
+     * @throws IllegalArgumentException if the id is a {@link MessageId#held} id
+     * @throws RaftMqException MESSAGE_LEASED if a member has the message now; MESSAGE_GONE if it is no longer retained,
+     *     or has expired and the group has not reached it; UNKNOWN_GROUP if the group has received nothing from the
+     *     partition; WRONG_GROUP_MODE; OFFSET_OUT_OF_RANGE; UNKNOWN_TOPIC
      */
     boolean redeliver(String group, MessageId id);
 
-    /** As {@link #redeliver(String, MessageId)}, of the message at an offset. */
+    /** Like {@link #redeliver(String, MessageId)}, for the message at an offset. */
     boolean redeliver(String group, TopicPartition partition, long offset);
 
-    /** The message at an offset, or empty if it is not retained (any more) or not stored yet. */
+    /** Returns the message at an offset, or empty if it is no longer retained or not stored yet. */
     Optional<MessageView> message(TopicPartition partition, long offset);
 
     /**
-     * Cancels a timed message: it is never delivered.
+     * Cancels a delayed message, so that it is never delivered.
      *
-     * @param id as the receipt of its send named it
-     * @return whether it is never delivered: cancelled now, or before (known for the partition's last million held messages);
-     *     false if it was delivered, or never was
-     * @throws IllegalArgumentException if the id is not one of a held message
-     * @throws RaftMqException UNKNOWN_TOPIC if the topic is gone
+     * @param id the id from the message's {@link SendReceipt}
+     * @return true if the message is cancelled, by this call or an earlier one (remembered for the partition's last
+     *     1,000,000 delayed and half messages); false if it has already fired or never existed
+     * @throws IllegalArgumentException if the id is not a {@link MessageId#held} id
+     * @throws RaftMqException UNKNOWN_TOPIC if the topic was deleted
      */
     boolean cancelTimer(MessageId id);
 
     /**
-     * A page of the timed messages of one partition that were not delivered yet, those due first first. The next page begins
-     * {@code after} the last one of this.
+     * Returns a page of a partition's pending delayed messages, ordered by due time.
      *
-     * @param after null for the first page
-     * @param max 1 to 1,000
+     * @param after the last entry of the previous page, or null for the first page
+     * @param max the page size, 1 to 1,000
      */
     List<PendingTimer> timers(TopicPartition partition, @Nullable PendingTimer after, int max);
 
     /**
-     * The transactions of a topic that nobody has decided yet, partition by partition, the oldest first.
+     * Returns a topic's undecided transactions, partition by partition and oldest first.
      *
-     * @param group only those of this producer group; empty: of all
-     * @param most at most so many
+     * @param group the producer group to list, or an empty string for all groups
+     * @param most the maximum number to return
      */
     List<OpenTransaction> openTransactions(String topic, String group, int most);
 
     /**
-     * Decides a transaction in place of its producers, for good.
+     * Commits or rolls back a transaction on behalf of its producers. The decision is final.
      *
-     * @param id of the half message, as {@link #openTransactions} names it
-     * @param decision COMMIT or ROLLBACK; the one that holds already is done
-     * @throws IllegalArgumentException if the id is not one of a held message
-     * @throws RaftMqException TRANSACTION_DECIDED if the opposite holds; UNKNOWN_TRANSACTION if there is none of that id, or
-     *     it was decided long ago; UNKNOWN_TOPIC
+     * @param id the half message's id, as returned by {@link #openTransactions}
+     * @param decision COMMIT or ROLLBACK; repeating the existing decision succeeds
+     * @throws IllegalArgumentException if the id is not a {@link MessageId#held} id
+     * @throws RaftMqException TRANSACTION_DECIDED if the opposite was decided; UNKNOWN_TRANSACTION if there is no such
+     *     transaction or its decision has expired; UNKNOWN_TOPIC
      */
     void resolveTransaction(MessageId id, TransactionDecision decision);
 
     /**
-     * Lets a node's partitions move away and gives it no new ones.
+     * Starts moving all replicas off a node, and places no new ones on it.
      *
-     * @return partitions still there
-     * @throws RaftMqException INVALID_PLACEMENT if some could go nowhere: a node must be added first
+     * @return the number of partitions still on the node
+     * @throws RaftMqException INVALID_PLACEMENT if some replicas have nowhere to go; add a node first
      */
     int drainNode(int nodeId);
 
-    /** Takes {@link #drainNode} back. */
+    /** Cancels {@link #drainNode}. */
     void undrainNode(int nodeId);
 
-    /** Takes a drained node out of the cluster. */
+    /** Removes a drained node from the cluster. */
     void removeNode(int nodeId);
 
     /**
-     * Has a node verify all its files now, and repair what it can from the other replicas. Returns at once; if a requested pass is
-     * running already, that one goes on at the new rate.
+     * Starts a scrub, in which a node verifies all its files and repairs what it can from other replicas. Returns at
+     * once. If a requested scrub is already running, it continues at the new rate.
      *
-     * @param bytesPerSecond 0 for the node's {@code scrub.rate}
+     * @param bytesPerSecond the read rate, or 0 for the node's {@code scrub.rate}
      */
     default ScrubStatus startScrub(int nodeId, long bytesPerSecond) {
         throw new UnsupportedOperationException("this Admin implementation does not support scrubbing");
     }
 
-    /** The last pass that {@link #startScrub} began on a node; empty if there was none since the node started. */
+    /**
+     * Returns the status of the last scrub that {@link #startScrub} began on a node, or empty if there was none since
+     * the node started.
+     */
     default Optional<ScrubStatus> scrubStatus(int nodeId) {
         throw new UnsupportedOperationException("this Admin implementation does not support scrubbing");
     }
 
-    /** Begins to move a partition to the given nodes; it goes on in the background. */
+    /** Starts moving a partition's replicas to the given nodes. The move continues in the background. */
     void movePartition(TopicPartition partition, List<Integer> nodeIds);
 
     /** Cancels a move in progress. */
     void cancelMove(TopicPartition partition);
 
-    /** Makes the replica on a node the partition's leader. */
+    /** Transfers a partition's leadership to its replica on the given node. */
     void transferLeader(TopicPartition partition, int nodeId);
 
     /**
-     * Makes a user. At most 10,000, each with 1,000 grants.
+     * Creates a user. A cluster holds at most 10,000 users with 1,000 grants each.
      *
-     * @param user what he may do from the beginning
-     * @throws RaftMqException USER_EXISTS, INVALID_NAME; FEATURE_LEVEL while nodes run that know no users
+     * @param user the name and initial permissions
+     * @throws RaftMqException USER_EXISTS; INVALID_NAME; FEATURE_LEVEL while older nodes without user support are
+     *     running
      */
     User createUser(User user, char[] password);
 
     /**
-     * Changes a user. It holds for his open connections from their next request on; a new password ends them.
+     * Changes a user. The change applies to the user's open connections from their next request. A new password
+     * invalidates those connections.
      *
      * @throws RaftMqException UNKNOWN_USER
      */
     User alterUser(String name, UserChange change);
 
-    /** Deletes a user, whose open connections can do nothing from their next request on; nothing happens if there is none. */
+    /**
+     * Deletes a user. Further requests on the user's open connections are refused. Does nothing if the user does not
+     * exist.
+     */
     void deleteUser(String name);
 
-    /** All users, by name. */
+    /** Returns all users, sorted by name. */
     List<User> listUsers();
 
     /**
-     * Sets a quota, in place of the one of its kind and name. It need not exist yet. At most 10,000 quotas.
+     * Sets a quota, replacing any with the same kind and name. The topic, group or client need not exist yet. A cluster
+     * holds at most 10,000 quotas.
      *
      * @throws RaftMqException INVALID_ARGUMENT or INVALID_NAME
      */
     void setQuota(Quota quota);
 
-    /** All quotas, by kind and name. */
+    /** Returns all quotas, sorted by kind and name. */
     List<Quota> listQuotas();
 
-    /** Deletes a quota; nothing happens if there is none. */
+    /** Deletes a quota. Does nothing if it does not exist. */
     void deleteQuota(Quota.Kind kind, String name);
 
-    /** An audit of a topic's messages; nothing is read yet. */
+    /** Creates a loss audit of a topic. Nothing is read until {@link Audit#catchUp()} is called. */
     Audit audit(String topic);
 }

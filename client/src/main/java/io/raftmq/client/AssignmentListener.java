@@ -3,23 +3,24 @@ package io.raftmq.client;
 import java.util.Collection;
 
 /**
- * Is told what a {@link StreamConsumer} owns. Called on the thread that polls, within {@link StreamConsumer#poll} or
- * {@link StreamConsumer#close}; what it throws is thrown there.
+ * Receives changes in the partitions that a {@link StreamConsumer} owns. It is called within
+ * {@link StreamConsumer#poll} or {@link StreamConsumer#close} on the calling thread, and its exceptions propagate from
+ * there.
  */
 public interface AssignmentListener {
-    /** Hears nothing. */
+    /** A listener that does nothing. */
     AssignmentListener NONE = new AssignmentListener() {};
 
-    /** These are this consumer's from now on; their positions are known. */
+    /** Called when the consumer has gained these partitions. Their positions are already known. */
     default void onAssigned(Collection<TopicPartition> partitions) {}
 
     /**
-     * These go to another member as soon as this returns and their positions are committed (if the consumer commits by
-     * itself). Until then they are still this consumer's: finish and commit what was polled, within 10 s of the cluster's
-     * asking; later they are lost.
+     * Called before these partitions move to another member. They move after this method returns and, with automatic
+     * commits, their positions are committed. Finish and commit what was polled within 10 s of the cluster's request;
+     * after that the partitions are lost.
      */
     default void onRevoked(Collection<TopicPartition> partitions) {}
 
-    /** These are another's already: what was polled of them and not committed is delivered there again. */
+    /** Called when these partitions already belong to another member, which receives any uncommitted messages again. */
     default void onLost(Collection<TopicPartition> partitions) {}
 }

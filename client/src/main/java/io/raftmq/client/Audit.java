@@ -3,20 +3,21 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * Looks for messages of a topic that were lost, or stored twice: reads what the topic's partitions retain, and compares it
- * with what they say they took of each producer session. Not thread-safe.
+ * Detects lost and duplicated messages in a topic. It reads the retained messages and compares them with the sequence
+ * numbers that each partition accepted from each producer session. Not thread-safe.
  *
- * <p>It reads every message once, as a consumer that has fallen behind would, under the quotas of its client; it changes
- * nothing. Messages of producers that are not idempotent have no numbers and are not looked at.
+ * <p>An audit reads every message once, like a lagging consumer and under its client's quotas, and changes nothing. It
+ * ignores messages from non-idempotent producers, which have no sequence numbers.
  */
 public interface Audit {
 
     /**
-     * Reads everything that was stored before this call and has not been read yet: at the first call the past, at later ones
-     * what has come since. So call it again and again to watch a topic live.
+     * Reads everything that was stored before this call and has not been read yet. Call it repeatedly to monitor a
+     * topic.
      *
-     * @return all sessions found so far, those whose messages are all gone from the partition included, by partition and id
-     * @throws RaftMqException UNKNOWN_TOPIC, CORRUPT_BATCH, or what kept the cluster from answering. The next call goes on
+     * @return all sessions found so far, sorted by partition and id, including those with no messages left in the
+     *     partition
+     * @throws RaftMqException UNKNOWN_TOPIC, CORRUPT_BATCH, or a failure to reach the cluster. The next call resumes
      *     where this one failed
      */
     List<ProducerAudit> catchUp();

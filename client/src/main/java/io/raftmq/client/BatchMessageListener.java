@@ -2,12 +2,12 @@ package io.raftmq.client;
 
 import java.util.List;
 
-/** Handles messages of a push consumer several at a time. Called by several threads at once. */
+/** Processes a push consumer's messages in batches. It is called concurrently by several threads. */
 @FunctionalInterface
 public interface BatchMessageListener {
     /**
-     * Handles messages of one partition, in the order of their offsets unless some of them come again, and says what
-     * becomes of each. An exception counts as {@link BatchResult#retryAll}, and so does null.
+     * Processes messages of one partition and returns a result for each. They are in offset order unless some are
+     * redeliveries. An exception or null counts as {@link BatchResult#retryAll}.
      */
     BatchResult onMessages(List<MessageView> messages);
 }

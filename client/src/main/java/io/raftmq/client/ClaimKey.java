@@ -1,12 +1,12 @@
 package io.raftmq.client;
 
 /**
- * What is claimed: a key, within a consumer group, within a topic. Two groups that process the same messages claim apart.
- * The claims of a key are held by one partition of the topic, the same one for ever, and replicated with it.
+ * Identifies a claim: a key within a consumer group and a topic. Different groups claim the same key independently. A
+ * key's claim is always stored in the same partition of the topic, and is replicated with it.
  *
- * @param topic that exists
- * @param group at most 255 bytes; it need not consume
- * @param key at most 1,024 bytes
+ * @param topic an existing topic
+ * @param group a valid group name, of at most 127 characters; the group need not have consumers
+ * @param key a non-empty key of at most 1,024 bytes
  */
 public record ClaimKey(String topic, String group, String key) {
     public ClaimKey {

@@ -3,14 +3,15 @@ package io.raftmq.client;
 import java.time.Duration;
 
 /**
- * What became of an attempt to claim a key, or how it stands with it.
+ * The result of claiming or looking up a key.
  *
- * @param token fencing: who claims a key later gets a greater one. Hand it to what the processing writes to, and have that
- *     refuse smaller ones than it has seen: then even a holder that was paused for too long does no harm. 0 if FREE
- * @param left how long that holds if nobody says anything; zero if FREE
+ * @param token a fencing token, which is greater for each later claim of the key; 0 if the status is FREE. Pass it to
+ *     downstream stores and have them reject tokens below the highest they have seen, so that a paused holder can do no
+ *     harm
+ * @param left the time until this status expires unless it is changed; zero if it is FREE
  */
 public record ClaimResult(ClaimKey key, ClaimStatus status, long token, Duration left) {
-    /** Whether the caller may process the key. */
+    /** Returns whether the caller may process the key. */
     public boolean isGranted() {
         return status == ClaimStatus.GRANTED;
     }

@@ -1,13 +1,13 @@
 package io.raftmq.client;
 
-/** How it stands with a key. */
+/** The status of a key's claim. */
 public enum ClaimStatus {
-    /** Nobody processes it, and it was not processed, or that was forgotten. */
+    /** The key is not being processed, and has no unexpired record of success. */
     FREE,
-    /** The caller has it. */
+    /** The caller holds the claim. */
     GRANTED,
-    /** Another processes it now. */
+    /** Another holder is processing the key. */
     IN_PROGRESS,
-    /** It was processed. */
+    /** The key was processed successfully. */
     SUCCEEDED
 }

@@ -7,27 +7,29 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client reaches its cluster. Immutable.
+ * Options for connecting to a cluster. Immutable.
  *
- * @param bootstrap {@code host:port} of nodes to ask first, at least one
- * @param tls how connections are made with TLS; default: they are made without
- * @param clientId names this client in the brokers' logs, at most 255 bytes; default: made up at random
- * @param connectTimeout for one TCP connection, and once more for its TLS handshake; default 3 s
- * @param requestTimeout for one request to one broker, on top of the time a long poll asked for; default 10 s
- * @param adminTimeout for one call of {@link Admin} with all its retries; default 30 s
- * @param heartbeatInterval a silent connection is asked for a sign of life after this time; default 1 s
- * @param silenceTimeout a connection on which something is awaited and nothing arrives for this long is closed; default
- *     4 s
- * @param metadataMaxAge routes are refreshed at least this often while they are used; default 60 s. A stale route heals
- *     from the broker's answer at once, whatever this is
- * @param maxInFlightRequests per connection; more are refused with {@link FailureCode#BUSY}; default 4,096. The client's simple
- *     consumers together watch up to a quarter as many partitions, and ask the others every 200 ms
- * @param callbackThreads threads that complete futures and run what is chained to them; default 1, which keeps the
- *     completions of one partition in order. The client's blocking methods may be called there; but who waits there for another
- *     of its futures may wait for ever
- * @param credentials who the client is, for clusters that ask; default: null, nobody
- * @param waitForTopics whether push, simple and stream consumers may start before their topics exist even though the cluster
- *     does not create topics automatically; default false, and they fail with {@link FailureCode#UNKNOWN_TOPIC}
+ * @param bootstrap the {@code host:port} addresses of the nodes to contact first; at least one
+ * @param tls the TLS settings; by default connections are plaintext
+ * @param clientId the client's name in broker logs and quotas, 1 to 255 characters; random by default
+ * @param connectTimeout the time limit for a TCP connect, and separately for its TLS handshake; default 3 s
+ * @param requestTimeout the time limit for one request to one broker, in addition to any long-poll wait; default 10 s
+ * @param adminTimeout the time limit for one {@link Admin} call, including retries; default 30 s
+ * @param heartbeatInterval how long a connection may be silent before a heartbeat is sent; default 1 s
+ * @param silenceTimeout how long a connection with pending requests may receive nothing before it is closed; longer
+ *     than {@code heartbeatInterval}; default 4 s
+ * @param metadataMaxAge the longest time between refreshes of a route in use; default 60 s. A route that a broker
+ *     reports as stale is corrected at once
+ * @param maxInFlightRequests the limit per connection, beyond which requests fail with {@link FailureCode#BUSY};
+ *     default 4,096. The client's simple consumers together long-poll up to a quarter as many partitions, and poll the
+ *     rest every 200 ms
+ * @param callbackThreads the number of threads that complete futures and run their callbacks; default 1, which keeps
+ *     each partition's completions in order. A callback may call the client's blocking methods, but waiting there for
+ *     another of the client's futures can deadlock
+ * @param credentials the login for clusters that require authentication; default null, for none
+ * @param waitForTopics whether push, simple and stream consumers may start before their topics exist even if the
+ *     cluster does not create topics automatically; default false, so that they fail with
+ *     {@link FailureCode#UNKNOWN_TOPIC}
  */
 public record ClientOptions(
         List<String> bootstrap,
@@ -44,7 +46,7 @@ public record ClientOptions(
         @Nullable Credentials credentials,
         boolean waitForTopics) {
 
-    /** Options that do not wait for topics. */
+    /** Creates options with {@code waitForTopics} set to false. */
     public ClientOptions(
             List<String> bootstrap,
             Optional<TlsOptions> tls,
@@ -94,15 +96,15 @@ public record ClientOptions(
     }
 
     /**
-     * Begins with the defaults.
+     * Returns a builder with the default options.
      *
-     * @param bootstrap {@code host:port,...}
+     * @param bootstrap comma-separated {@code host:port} addresses
      */
     public static Builder builder(String bootstrap) {
         return new Builder(List.of(bootstrap.trim().split("\\s*,\\s*")));
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link ClientOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private final List<String> bootstrap;
         private Optional<TlsOptions> tls = Optional.empty();
@@ -177,16 +179,16 @@ public record ClientOptions(
             return this;
         }
 
-        /** Who the client is. The password is copied, and never sent: what goes over the wire proves that it is known. */
+        /** Sets the login. The password is copied and is never sent to the broker. */
         public Builder credentials(String user, char[] password) {
             credentials = new Credentials(user, password);
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public ClientOptions build() {
             return new ClientOptions(

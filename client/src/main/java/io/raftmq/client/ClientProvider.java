@@ -1,7 +1,10 @@
 package io.raftmq.client;
 
-/** How {@link RaftMqClient#connect} finds the implementation; of no use to an application. */
+/**
+ * The service interface through which {@link RaftMqClient#connect} finds the implementation. Applications do not use
+ * it.
+ */
 public interface ClientProvider {
-    /** A client with the given options. */
+    /** Creates a client with the given options. */
     RaftMqClient connect(ClientOptions options);
 }

@@ -3,22 +3,23 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * The cluster as a node sees it.
+ * The cluster as one node sees it.
  *
- * @param metaLeader node id of the metadata group's leader, -1 while there is none
- * @param metadataIndex how far the answering node had applied the metadata; higher is newer
+ * @param metaLeader the node id of the metadata group's leader, or -1 while there is none
+ * @param metadataIndex the last metadata index that the responding node had applied; higher is newer
  */
 public record ClusterDescription(
         String clusterId, int metaLeader, long metadataIndex, int featureLevel, List<Node> nodes) {
     /**
-     * One node.
+     * A node of the cluster.
      *
-     * @param client {@code host:port} for clients
-     * @param raft {@code host:port} for other nodes
-     * @param http {@code host:port} of health and metrics, empty if off
-     * @param epoch rises each time its process registers
-     * @param metaVoter whether it votes in the metadata group
-     * @param maxReplicas how many partition replicas it can hold; 0 if it has no limit, or the cluster is below feature level 3
+     * @param client the {@code host:port} for clients
+     * @param raft the {@code host:port} for other nodes
+     * @param http the {@code host:port} for health checks and metrics, or empty if that is disabled
+     * @param epoch a counter that increases each time the node's process registers
+     * @param metaVoter whether the node votes in the metadata group
+     * @param maxReplicas how many partition replicas the node can hold; 0 if it has no limit or the cluster is below
+     *     feature level 3
      */
     public record Node(
             int id,
@@ -32,7 +33,7 @@ public record ClusterDescription(
             boolean draining,
             int maxFeatureLevel,
             int maxReplicas) {
-        /** A node without a replica limit. */
+        /** Creates a node without a replica limit. */
         public Node(
                 int id,
                 String client,

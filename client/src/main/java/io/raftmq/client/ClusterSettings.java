@@ -3,11 +3,11 @@ package io.raftmq.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the whole cluster. Null leaves one as it is; in an answer none is null.
+ * Cluster-wide settings. In a change, null leaves a setting unchanged. In a response, no component is null.
  *
- * @param featureLevel only upwards, and only as far as every node can
+ * @param featureLevel the feature level, which can only be raised, and only to a level that every node supports
  * @param autoCreateTopics whether sending to an unknown topic creates it
- * @param defaultPartitions of such a topic
+ * @param defaultPartitions the number of partitions of an automatically created topic
  */
 public record ClusterSettings(
         @Nullable Integer featureLevel,

@@ -1,10 +1,10 @@
 package io.raftmq.client;
 
-/** How a producer compresses a batch's messages. A batch that would not shrink is sent as it is. */
+/** The compression that a producer applies to batches. A batch that would not shrink is sent uncompressed. */
 public enum Compression {
     NONE,
-    /** Fast, about half the size of text. */
+    /** Fast compression, which reduces text to about half its size. */
     LZ4,
-    /** Slower, smaller. */
+    /** Slower compression with smaller output. */
     ZSTD
 }

@@ -4,20 +4,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener says about a message. Immutable.
+ * A listener's result for a message. Immutable.
  *
- * @param outcome what becomes of it
- * @param delay with RETRY: how long it rests before it comes again; null: as the group's retry policy says
+ * @param outcome what to do with the message
+ * @param delay for RETRY, the backoff before redelivery; null to use the group's retry policy
  */
 public record ConsumeResult(Outcome outcome, @Nullable Duration delay) {
-    /** Done; it is not delivered again. */
+    /** Acknowledges the message, so that it is not delivered again. */
     public static final ConsumeResult SUCCESS = new ConsumeResult(Outcome.SUCCESS, null);
-    /** Deliver it again, when the group's retry policy says; after its last attempt it goes to the dead letter queue. */
+    /** Redelivers the message according to the group's retry policy. After its last attempt it is dead-lettered. */
     public static final ConsumeResult RETRY = new ConsumeResult(Outcome.RETRY, null);
-    /** No attempt will ever succeed: it goes to the dead letter queue at once. */
+    /** Moves the message to the dead letter queue at once, because no retry can succeed. */
     public static final ConsumeResult DEAD_LETTER = new ConsumeResult(Outcome.DEAD_LETTER, null);
 
-    /** What becomes of a message. */
+    /** What to do with a message. */
     public enum Outcome {
         SUCCESS,
         RETRY,
@@ -31,7 +31,9 @@ public record ConsumeResult(Outcome outcome, @Nullable Duration delay) {
         }
     }
 
-    /** Deliver it again after {@code delay}, 0 to 12 h, whatever the group's retry policy says. */
+    /**
+     * Returns a result that redelivers the message after {@code delay}, 0 to 12 h, overriding the group's retry policy.
+     */
     public static ConsumeResult retryAfter(Duration delay) {
         return new ConsumeResult(Outcome.RETRY, delay);
     }

@@ -3,44 +3,43 @@ package io.raftmq.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees every message that a consumer of any kind hands to the application, and what became of it. Interceptors are called
- * in the order in which the consumer's options name them before, and the other way round after; one that throws is passed
- * over, and that is logged.
+ * Observes each message that a consumer passes to the application, and its outcome. Interceptors run in the order of
+ * the consumer's options before consumption, and in reverse order afterwards. One that throws is skipped and logged.
  *
  * <ul>
  *   <li>A push consumer calls {@link #beforeConsume} and {@link #afterConsume} around its listener, on the listener's
- *       threads; a batch listener's for each message of the batch.
- *   <li>A simple consumer calls {@link #beforeConsume} before it returns a message, on the caller's thread or, if that does
- *       not wait, on one of the client's callback threads, and {@link #afterConsume} when it is told what becomes of it, on the
- *       caller's thread: SUCCESS for an ack, RETRY for a retry, DEAD_LETTER for a reject.
- *   <li>A pull or stream consumer calls {@link #beforeConsume} for what a poll returns, on the polling thread; of single
- *       messages it hears no more. When offsets are committed it calls {@link #onCommit}, on one of the client's threads,
- *       which is not to be blocked. So does a push consumer whose group is not shared, besides the first two.
+ *       threads. For a batch listener it calls them for each message. If its group is not shared, it also calls
+ *       {@link #onCommit}.
+ *   <li>A simple consumer calls {@link #beforeConsume} before it returns a message, on the caller's thread or, for an
+ *       asynchronous receive, on a callback thread. It calls {@link #afterConsume} on the caller's thread, with SUCCESS
+ *       for an ack, RETRY for a retry and DEAD_LETTER for a reject.
+ *   <li>A pull or stream consumer calls {@link #beforeConsume} on the polling thread for each polled message, and
+ *       {@link #onCommit} when offsets are committed. It does not call {@link #afterConsume}.
  * </ul>
  */
 public interface ConsumerInterceptor {
 
     /**
-     * Before the application gets the message; answers the one to hand to it. Its id and its lease must stay: an answer with
-     * others is passed over.
+     * Called before the application gets the message, and returns the message to pass on. A returned message with a
+     * different id or lease is ignored.
      */
     default MessageView beforeConsume(MessageView message) {
         return message;
     }
 
     /**
-     * When the application has said what becomes of the message, and before the cluster is told.
+     * Called after the application has decided the message's outcome, and before that is sent to the cluster.
      *
-     * @param message as the application got it
-     * @param result what it said; null if the listener threw, or said nothing
-     * @param thrown what the listener threw; null if it did not
+     * @param message the message as the application received it
+     * @param result the application's result, or null if the listener threw or returned null
+     * @param thrown the listener's exception, or null
      */
     default void afterConsume(MessageView message, @Nullable ConsumeResult result, @Nullable Throwable thrown) {}
 
     /**
-     * The cluster has committed that everything below an offset of a partition is done.
+     * Called after the cluster has committed an offset. It runs on one of the client's threads and must not block.
      *
-     * @param offset of the next message to consume
+     * @param offset the offset of the next message to consume
      */
     default void onCommit(TopicPartition partition, long offset) {}
 }

@@ -1,13 +1,17 @@
 package io.raftmq.client;
 
-/** A user and his password. Shown, it is the user alone. */
+/** A user name and password. {@link #toString()} shows only the user name. */
 public final class Credentials {
     private static final int MAX_PASSWORD = 1_024;
 
     private final String user;
     private final char[] password;
 
-    /** @param password 1 to 1,024 characters; copied */
+    /**
+     * Creates credentials.
+     *
+     * @param password 1 to 1,024 characters; the array is copied
+     */
     public Credentials(String user, char[] password) {
         Checks.require(
                 user.matches("[a-zA-Z0-9_.@%-]{1,127}"),
@@ -23,7 +27,7 @@ public final class Credentials {
         return user;
     }
 
-    /** A copy; who has it may overwrite it. */
+    /** Returns a copy of the password, which the caller may overwrite. */
     public char[] password() {
         return password.clone();
     }

@@ -4,20 +4,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in a consumer group's dead letter queue: one that the group could not consume. A consumer may subscribe to
- * {@code %DLQ%GROUP} in place of a topic; the messages it gets have their own ids, a topic {@code %DLQ%GROUP/TOPIC}, and
- * what is known of their death in the properties named here.
+ * A message that a consumer group could not process, kept in that group's dead letter queue.
  *
- * @param group whose dead letter it is
- * @param topic of the message
- * @param messageId of the message
- * @param number in the dead letter queue of the message's partition; rising over time
- * @param reason why it is here
- * @param attempts deliveries that counted
- * @param firstFailure when its first attempt failed, in group time
- * @param lastFailure when it came here
- * @param note what the consumer said of the last failure: its exception; may be empty
- * @param message the message; null where only the letter was asked for
+ * <p>A consumer can subscribe to {@code %DLQ%GROUP} like a topic. The messages it receives keep their ids, have the
+ * topic {@code %DLQ%GROUP/TOPIC}, and describe their failure in the properties named by this class's constants.
+ *
+ * @param group the consumer group that owns the dead letter
+ * @param topic the message's original topic
+ * @param messageId the message's id
+ * @param number the position in the partition's dead letter queue, which increases over time
+ * @param reason why the message was dead-lettered
+ * @param attempts the number of deliveries that counted as attempts
+ * @param firstFailure when the first attempt failed, in group time
+ * @param lastFailure when the message was dead-lettered
+ * @param note the consumer's description of the last failure, such as its exception; may be empty
+ * @param message the message, or null if it was not requested
  */
 public record DeadLetter(
         String group,
@@ -30,33 +31,33 @@ public record DeadLetter(
         Instant lastFailure,
         String note,
         @Nullable MessageView message) {
-    /** Of a consumed dead letter: a {@link Reason}. */
+    /** The property of a consumed dead letter that holds its {@link Reason}. */
     public static final String REASON_PROPERTY = "DLQ_REASON";
-    /** Of a consumed dead letter: how often it was delivered. */
+    /** The property of a consumed dead letter that holds its number of attempts. */
     public static final String ATTEMPTS_PROPERTY = "DLQ_ATTEMPTS";
-    /** Of a consumed dead letter: when its first attempt failed. */
+    /** The property of a consumed dead letter that holds the time of its first failure. */
     public static final String FIRST_FAILURE_PROPERTY = "DLQ_FIRST_FAILURE";
-    /** Of a consumed dead letter: when it became one. */
+    /** The property of a consumed dead letter that holds the time when it was dead-lettered. */
     public static final String LAST_FAILURE_PROPERTY = "DLQ_LAST_FAILURE";
-    /** Of a consumed dead letter: what its consumer said; absent if that was nothing. */
+    /** The property of a consumed dead letter that holds the consumer's note. It is absent if there was none. */
     public static final String NOTE_PROPERTY = "DLQ_NOTE";
 
-    /** Why a message is a dead letter. */
+    /** Why a message was dead-lettered. */
     public enum Reason {
-        /** The broker is newer than this client and has another reason. */
+        /** A newer broker gave a reason that this client does not know. */
         UNKNOWN,
-        /** A consumer said that the last attempt failed. */
+        /** A consumer reported that the last attempt failed. */
         FAILED,
-        /** The lease of the last attempt ran out. */
+        /** The lease of the last attempt expired. */
         TIMED_OUT,
-        /** A consumer said that no attempt will ever succeed. */
+        /** A consumer rejected the message. */
         REJECTED,
-        /** Its time to live was over. */
+        /** The message's time to live expired. */
         EXPIRED;
 
         private static final Reason[] ALL = values();
 
-        /** The reason with that number on the wire. */
+        /** Returns the reason with the given wire code, or UNKNOWN. */
         public static Reason of(int code) {
             return code >= 0 && code < ALL.length ? ALL[code] : UNKNOWN;
         }

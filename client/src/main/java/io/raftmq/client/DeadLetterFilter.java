@@ -4,14 +4,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which dead letters of a group are meant: those that fit everything that is not null. Immutable.
+ * Selects the dead letters that match all non-null components. Immutable.
  *
- * @param topic of the message; null: all that the group subscribes to
- * @param messageId that one message
+ * @param topic the message's topic, or null for all topics that the group subscribes to
+ * @param messageId the message's id
  * @param key one of the message's keys
  * @param tag the message's tag
- * @param from became a dead letter at or after this
- * @param until became a dead letter before this
+ * @param from the earliest time of dead-lettering, inclusive
+ * @param until the latest time of dead-lettering, exclusive
  */
 public record DeadLetterFilter(
         @Nullable String topic,
@@ -22,7 +22,7 @@ public record DeadLetterFilter(
         @Nullable Instant until) {
     private static final DeadLetterFilter ALL = new DeadLetterFilter(null, null, null, null, null, null);
 
-    /** All of them. */
+    /** Returns a filter that matches every dead letter. */
     public static DeadLetterFilter all() {
         return ALL;
     }
@@ -51,12 +51,12 @@ public record DeadLetterFilter(
         return new DeadLetterFilter(topic, messageId, key, tag, from, Checks.notNull(value, "until"));
     }
 
-    /** Whether it takes the message itself to tell. */
+    /** Returns whether matching needs the message itself, which is the case for a key or tag. */
     public boolean looksIntoMessages() {
         return key != null || tag != null;
     }
 
-    /** Whether the letter is meant; without its message if that was not asked for. */
+    /** Returns whether a dead letter matches. One without its message never matches a key or tag. */
     public boolean fits(DeadLetter letter) {
         MessageView message = letter.message();
         return (topic == null || topic.equals(letter.topic()))

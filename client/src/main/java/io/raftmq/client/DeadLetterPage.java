@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some of a group's dead letters.
+ * A page of a group's dead letters.
  *
- * @param letters partition by partition, each in the order of their death
- * @param next where the next page begins; null: there is none
+ * @param letters the dead letters, partition by partition and oldest first
+ * @param next where the next page starts, or null if this is the last page
  */
 public record DeadLetterPage(
         List<DeadLetter> letters, @Nullable Position next) {
@@ -16,10 +16,10 @@ public record DeadLetterPage(
     }
 
     /**
-     * Between two pages.
+     * The start of a page.
      *
-     * @param partition where the next one begins
-     * @param number its first letter there
+     * @param partition the partition in which the page starts
+     * @param number the number of its first dead letter in that partition
      */
     public record Position(TopicPartition partition, long number) {}
 }

@@ -1,118 +1,194 @@
 package io.raftmq.client;
 
-/** Why an operation failed. Those a broker sends have the wire's names; the last ones arise in the client. */
+/**
+ * The reason why an operation failed. Codes that come from a broker have the same names as in the wire protocol; the
+ * last ones arise in the client. The client has already retried temporary failures. Check
+ * {@link RaftMqException#outcomeUnknown()} before you repeat an operation.
+ */
 public enum FailureCode {
-    /** A broker met a fault of its own; its log says which. */
+    /** The broker had an internal error. Look for the cause in the broker's log. */
     INTERNAL,
-    /** A broker could not read the request. */
+    /**
+     * The broker could not parse the request. Check that client and broker versions are compatible, and report a bug if
+     * they are.
+     */
     MALFORMED,
-    /** The broker is older than this client and does not know the operation. */
+    /** The broker is older than this client and does not support the operation. Upgrade the broker. */
     UNKNOWN_API,
-    /** The broker does not speak this client's frame version. */
+    /** The broker does not support this client's frame version. Use compatible client and broker versions. */
     UNSUPPORTED_VERSION,
-    /** A request is above the broker's frame limit. */
+    /** The request exceeds the broker's frame size limit. Send smaller messages or batches. */
     FRAME_TOO_LARGE,
-    /** Flow control: a queue or a quota is at its bound. Nothing was done. */
+    /** A queue or table is at its limit, and the request had no effect. Slow down and retry later. */
     BUSY,
-    /** A node is starting or stopping. Nothing was done. */
+    /** A node is starting or stopping, and the request had no effect. Retry later. */
     NOT_READY,
-    /** A value is out of range; the message says which. */
+    /** A value is invalid or out of range. Correct the value that the error message names. */
     INVALID_ARGUMENT,
-    /** It did not complete in time. It may yet take effect if {@link RaftMqException#outcomeUnknown()} says so. */
+    /**
+     * The operation did not complete in time. It may still take effect if {@link RaftMqException#outcomeUnknown()} is
+     * true. Check the cluster's health, and retry if a repeat is safe.
+     */
     TIMED_OUT,
-    /** No node that was asked leads the partition. */
+    /** None of the contacted nodes leads the partition. Check that a quorum of its replicas is running, then retry. */
     NOT_LEADER,
-    /** No node leads the metadata group. */
+    /** The metadata group has no reachable leader. Check that a quorum of its voters is running, then retry. */
     NOT_META_LEADER,
-    /** No topic of that name. */
+    /** The topic does not exist. Check its name, or create it. */
     UNKNOWN_TOPIC,
-    /** The topic has no partition of that number. */
+    /** The topic has no partition with that number. Choose a number below its partition count. */
     UNKNOWN_PARTITION,
-    /** No consumer group of that name. */
+    /** The consumer group does not exist or has not consumed here yet. Check its name, or start a consumer first. */
     UNKNOWN_GROUP,
-    /** A topic of that name exists. */
+    /** A topic with that name already exists. Use it, or choose another name. */
     TOPIC_EXISTS,
-    /** A name breaks the rules; the message gives them. */
+    /** A name breaks the naming rules. Choose one that follows the rules in the error message. */
     INVALID_NAME,
-    /** A message is above the topic's or the client's limit. */
+    /**
+     * A message exceeds the topic's or the producer's size limit. Send a smaller one, or raise {@code maxMessageBytes}
+     * for both.
+     */
     MESSAGE_TOO_LARGE,
-    /** A batch was damaged on its way. */
+    /** A batch failed its CRC check. Retry, and if the error persists, check the network and scrub the node. */
     CORRUPT_BATCH,
-    /** An earlier batch of this producer is missing in the partition. */
+    /**
+     * The partition is missing an earlier batch from this producer. The producer normally recovers by itself; otherwise
+     * check the broker's log and send the message again.
+     */
     SEQUENCE_GAP,
-    /** A newer producer has taken over this one's id. */
+    /**
+     * A newer producer session has taken over this producer's id. The producer starts a new session by itself; send the
+     * message again if a repeat is safe.
+     */
     PRODUCER_FENCED,
-    /** The partition has forgotten this producer. */
+    /**
+     * The partition no longer knows this producer's session. The producer normally recovers by itself; otherwise send
+     * the message again if a repeat is safe.
+     */
     UNKNOWN_PRODUCER,
-    /** The offset is below the oldest retained or above the end. */
+    /** The offset is below the oldest retained message or beyond the end. Seek or reset to a retained offset. */
     OFFSET_OUT_OF_RANGE,
-    /** Stored bytes are damaged on this replica; they are not served and are being repaired. */
+    /**
+     * The stored data is corrupt on this replica, and is not served while it is being repaired. Retry later, and check
+     * the broker's log if the error persists.
+     */
     DAMAGED_DATA,
-    /** The disk is nearly full; sends are refused. */
+    /** The broker's disk is nearly full, so it refuses sends. Free disk space, shorten retention or add capacity. */
     DISK_FULL,
-    /** The lease is not, or no longer, the caller's. */
+    /**
+     * The caller no longer holds the message's lease, and the message is delivered again. Use a longer lease, or renew
+     * it in time.
+     */
     LEASE_EXPIRED,
-    /** Members of one group asked for different subscriptions; the message names both. */
+    /**
+     * Members of one group have different subscriptions, which the error message shows. Make them equal, or give the
+     * new ones a higher revision.
+     */
     SUBSCRIPTION_CONFLICT,
-    /** The group's subscription has changed since this consumer started. */
+    /**
+     * The group's subscriptions have changed since this consumer started. Close it, and use the current subscriptions
+     * and revision.
+     */
     STALE_SUBSCRIPTION,
-    /** Another owner has taken over. */
+    /**
+     * Another member now owns the partition and receives its uncommitted messages. Stop processing that partition and
+     * continue polling.
+     */
     FENCED,
-    /** The cluster cannot place that many replicas, or a node is not known. */
+    /**
+     * The cluster cannot place the replicas, or a named node is unknown. Add nodes, lower the replication factor or
+     * correct the node ids.
+     */
     INVALID_PLACEMENT,
-    /** No node of that id. */
+    /** No node has that id. Look up the ids with {@link Admin#describeCluster()}. */
     UNKNOWN_NODE,
-    /** Another process runs under this node id. */
+    /** Another process is running with this node id. Stop it, or give this node another id. */
     NODE_ID_IN_USE,
-    /** The feature level asked for is beyond what every node can. */
+    /**
+     * The operation needs a feature level that the cluster or one of its nodes does not support. Upgrade all nodes,
+     * then raise the feature level.
+     */
     FEATURE_LEVEL,
-    /** The group consumes in another mode. */
+    /** The group uses another consumption mode, which cannot be changed. Use that mode or another group. */
     WRONG_GROUP_MODE,
-    /** The node takes only connections with TLS, and this client came without. */
+    /** The node accepts only TLS connections. Set {@link ClientOptions#tls()}. */
     TLS_REQUIRED,
-    /** The group's offset was moved by an operator; what was about to be committed counts no more. */
+    /** An operator reset the group's offset, so this commit was discarded. Continue polling from the new position. */
     POSITION_RESET,
-    /** A consumer group of that name exists. */
+    /** A consumer group with that name already exists. Choose another name, or delete that group first. */
     GROUP_EXISTS,
-    /** A message is due more than a year ahead. */
+    /** The delivery time is more than 366 days ahead. Choose an earlier time. */
     DELIVERY_TIME_TOO_FAR,
-    /** A claim was taken over by another consumer, or is forgotten. */
+    /** Another holder has taken the claim, or it has expired. Stop processing the key, or claim it again. */
     CLAIM_LOST,
-    /** Flow control: a quota is used up. Nothing was done. */
+    /** A quota is exhausted, and the request had no effect. Slow down, or raise the quota. */
     QUOTA_EXCEEDED,
-    /** A transaction's message has a dedupe key under which a message was stored before. Nothing was stored. */
+    /**
+     * A transaction's message has a dedupe key that is already in use, so nothing was stored. Treat the transaction as
+     * a duplicate, or use another key.
+     */
     DEDUPE_KEY_TAKEN,
-    /** No such transaction, or one of another producer group, or one that was decided long ago and is forgotten. */
+    /**
+     * The transaction does not exist, belongs to another producer group, or was decided too long ago to be remembered.
+     * Check its id and group.
+     */
     UNKNOWN_TRANSACTION,
-    /** The opposite was decided about the transaction; the message says what, by whom and when. */
+    /**
+     * The opposite decision was already made, and is final. The error message says by whom and when. Reconcile your
+     * local transaction with it.
+     */
     TRANSACTION_DECIDED,
-    /** The answer came after the same question had been asked anew, so it does not count. */
+    /**
+     * The answer to a transaction check was ignored because a newer check had been sent. No action is needed unless
+     * this is frequent; then make the checker faster.
+     */
     STALE_CHECK,
-    /** A filter cannot be understood; the message says where and why. */
+    /** A filter is invalid. Correct it at the position that the error message gives. */
     BAD_FILTER,
-    /** A member of the group has the message at the moment. */
+    /** A member of the group holds a lease on the message. Retry after that delivery has ended. */
     MESSAGE_LEASED,
-    /** The message is not retained any more. */
+    /** The message is no longer retained or has expired, so it cannot be redelivered. Send it again from its source. */
     MESSAGE_GONE,
-    /** The cluster asks who the client is, and the credentials are missing or wrong; or the user was changed since. */
+    /**
+     * The credentials are missing or wrong, or the user's password was changed or the user deleted. Connect with valid
+     * {@link ClientOptions#credentials()}.
+     */
     UNAUTHENTICATED,
-    /** The user may not do that; the message says what would allow it. Nothing was done. */
+    /**
+     * The user lacks a permission, and the request had no effect. Have an administrator grant the permission that the
+     * error message names.
+     */
     FORBIDDEN,
-    /** No user of that name. */
+    /** The user does not exist. Check the name, or create the user. */
     UNKNOWN_USER,
-    /** A user of that name exists. */
+    /** A user with that name already exists. Alter that user, or choose another name. */
     USER_EXISTS,
 
-    /** No broker could be reached, or the connection broke. */
+    /**
+     * No broker could be reached, or the connection broke. Check the addresses, the network and the nodes, and retry if
+     * a repeat is safe.
+     */
     CONNECTION_LOST,
-    /** A broker and this client do not come to terms over TLS; the message says why. Nothing was sent. */
+    /**
+     * The TLS handshake failed, and no request was sent. Check the certificates, the CA and the host name; the error
+     * message gives the cause.
+     */
     TLS_FAILED,
-    /** The producer's buffer stayed full; nothing was sent. */
+    /**
+     * The producer's buffer stayed full, and the message was not sent. Slow down, or raise the buffer limits or
+     * {@link ProducerOptions#maxBlock()}.
+     */
     BUFFER_FULL,
-    /** The thread was interrupted while it waited; its interrupt flag is set. */
+    /**
+     * The thread was interrupted while it waited, and its interrupt flag is set. Handle the interrupt; the operation
+     * may still take effect if {@link RaftMqException#outcomeUnknown()} is true.
+     */
     INTERRUPTED,
-    /** The client, producer or consumer is closed. */
+    /** The client, producer or consumer is closed. Create a new one. */
     CLOSED,
-    /** The broker belongs to another cluster than the one this client first connected to. Create a new client to use it. */
+    /**
+     * The broker belongs to a different cluster from the one this client first connected to. Create a new client to use
+     * it.
+     */
     WRONG_CLUSTER
 }

@@ -1,13 +1,16 @@
 package io.raftmq.client;
 
-/** Handles messages under a claim, for whoever hands the claim's token on. Called by several threads at once. */
+/**
+ * Processes messages under a claim, and receives the claim's fencing token. It is called concurrently by several
+ * threads.
+ */
 @FunctionalInterface
 public interface FencedListener {
     /**
-     * Handles one message and says what becomes of it; an exception counts as RETRY, and so does null.
+     * Processes one message and returns its result. An exception or null counts as RETRY.
      *
-     * @param token greater than that of every earlier claim of the message's key; 0 if the message has no key. What the
-     *     listener writes to can refuse tokens below the greatest it has seen
+     * @param token a number greater than that of every earlier claim of the message's key, or 0 if the message has no
+     *     key. A downstream store can reject tokens below the highest it has seen
      */
     ConsumeResult onMessage(MessageView message, long token);
 }

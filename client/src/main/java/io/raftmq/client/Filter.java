@@ -3,14 +3,14 @@ package io.raftmq.client;
 import io.raftmq.client.wire.FilterSyntax;
 
 /**
- * Which messages of a topic a consumer wants; what does not match never leaves the broker. A consumer group's members
- * subscribe with the same filters. Immutable and thread-safe.
+ * Selects the messages of a topic that a consumer receives. The broker evaluates it. All members of a consumer group
+ * must use the same filters. Immutable and thread-safe.
  *
- * <p>A filter is at most 2,048 characters. One that breaks the grammar is refused with BAD_FILTER when the consumer
- * subscribes, and the message says at which character. So is a condition without its {@code sql:} prefix, and a filter on a dead
- * letter queue. A filter such as {@code a,b} or {@code order.*} is one literal tag, and is logged as a warning.
+ * <p>A filter has at most 2,048 characters. An invalid one fails with BAD_FILTER when the consumer subscribes, and the
+ * error gives the position. So does a condition without its {@code sql:} prefix, or a filter on a dead letter queue. A
+ * filter such as {@code a,b} or {@code order.*} is one literal tag, and is logged as a warning.
  *
- * @param text as it goes over the wire: {@code *}, {@code A || B}, or {@code sql:} and a condition
+ * @param text the wire form: {@code *}, {@code A || B}, or {@code sql:} followed by a condition
  */
 public record Filter(String text) {
     private static final Filter ALL = new Filter(FilterSyntax.ALL);
@@ -22,13 +22,13 @@ public record Filter(String text) {
                 "a filter must have at most " + FilterSyntax.MAX_CHARS + " characters");
     }
 
-    /** Every message. */
+    /** Returns a filter that matches every message. */
     public static Filter all() {
         return ALL;
     }
 
     /**
-     * Messages with one of these tags; case counts, blanks around a tag do not.
+     * Returns a filter that matches any of these tags. Tags are case-sensitive, and surrounding spaces are ignored.
      *
      * @throws IllegalArgumentException if a tag is empty or {@code *}, contains {@code ||} or begins with {@code sql:}
      */
@@ -48,15 +48,17 @@ public record Filter(String text) {
     }
 
     /**
-     * Messages for which a condition over their properties is true: {@code = <> < <= > >=}, {@code [NOT] BETWEEN a AND b},
-     * {@code [NOT] IN (...)}, {@code IS [NOT] NULL}, {@code [NOT] CONTAINS | STARTSWITH | ENDSWITH 'text'}, {@code AND},
-     * {@code OR}, {@code NOT} and brackets. Constants are numbers, {@code TRUE}, {@code FALSE} and {@code 'text'}, in which
-     * {@code ''} is a quote. The tag is the property {@code TAGS}, the keys, joined by blanks, are {@code KEYS}.
-     * A name with other characters than letters, digits and {@code _ $ .} goes in double quotes or backticks: {@code "tenant-id"}.
+     * Returns a filter that matches messages whose properties satisfy an SQL condition.
      *
-     * <p>Properties are texts that become what they are compared with. A comparison with a property that is missing, or
-     * that is no number where one is needed, is unknown; as in SQL, {@code NOT unknown} is unknown, and a message passes
-     * only if the whole is true.
+     * <p>The operators are {@code = <> < <= > >=}, {@code [NOT] BETWEEN a AND b}, {@code [NOT] IN (...)},
+     * {@code IS [NOT] NULL}, {@code [NOT] CONTAINS | STARTSWITH | ENDSWITH 'text'}, {@code AND}, {@code OR},
+     * {@code NOT} and parentheses. Literals are numbers, {@code TRUE}, {@code FALSE} and {@code 'text'}, in which
+     * {@code ''} is a quote. {@code TAGS} is the tag, and {@code KEYS} is the keys joined by spaces. Put a name with
+     * characters other than letters, digits and {@code _ $ .} in double quotes or backticks: {@code "tenant-id"}.
+     *
+     * <p>A property is a string that is converted to the type it is compared with. The comparison is unknown if the
+     * property is missing or cannot be converted. As in SQL, {@code NOT unknown} is unknown, and a message matches only
+     * if the whole condition is true.
      */
     public static Filter sql(String condition) {
         return new Filter(FilterSyntax.SQL_PREFIX + " " + Checks.notNull(condition, "condition"));

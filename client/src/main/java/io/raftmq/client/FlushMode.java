@@ -1,9 +1,12 @@
 package io.raftmq.client;
 
-/** When a topic's message counts as stored. */
+/** Determines when a topic acknowledges a message. */
 public enum FlushMode {
-    /** Synced to disk on a majority of replicas: it survives a power cut of all nodes at once. */
+    /** After a quorum of replicas has fsynced it. The message survives a simultaneous power failure of all nodes. */
     SYNC,
-    /** Written on a majority and synced a little later: faster, and a power cut of all nodes can lose the last of it. */
+    /**
+     * After a quorum has written it, before the fsync. This is faster, but a power failure of a majority can lose the
+     * latest messages.
+     */
     ASYNC
 }

@@ -4,11 +4,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a copied group goes on in one partition.
+ * The position at which a copied group starts in one partition.
  *
- * @param offset the next offset never delivered, or the committed one; -1 if the source had not been there
- * @param stateAt the moment of group time whose state of the source was copied; null if the source had not been there,
- *     or if an earlier attempt of the call had copied this partition
+ * @param offset the first undelivered or the committed offset; -1 if the source had no progress there
+ * @param stateAt the group time of the copied state; null if the source had no progress there, or if an earlier attempt
+ *     of the call copied this partition
  */
 public record GroupCopy(
         TopicPartition partition, long offset, @Nullable Instant stateAt) {}

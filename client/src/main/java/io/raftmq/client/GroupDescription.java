@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A consumer group.
+ * Describes a consumer group.
  *
- * @param subscriptions topic to filter
- * @param members ids of its live consumers
- * @param revision the application's own number of the subscriptions; 0 = none
- * @param owners of the partitions of a queue-bound or exclusive group: member by partition
- * @param settings all of them, those that were never changed too
+ * @param subscriptions the filter for each subscribed topic
+ * @param members the ids of the live consumers
+ * @param revision the application's version number for the subscriptions, or 0 for none
+ * @param owners the member that owns each partition, in a queue-bound or exclusive group
+ * @param settings all settings, including those at their defaults
  */
 public record GroupDescription(
         String group,
@@ -21,27 +21,28 @@ public record GroupDescription(
         long revision,
         Map<TopicPartition, String> owners,
         GroupSettings settings) {
-    /** How a group consumes. */
+    /** A group's consumption mode. */
     public enum Mode {
-        /** Any member gets any message, under a lease. */
+        /** Any member can receive any message, under a lease. */
         SHARED,
         /** Members own partitions and commit offsets. */
         QUEUE_BOUND,
-        /** Each member gets everything. */
+        /** Every member receives every message. */
         BROADCAST,
         /** One member owns all partitions. */
         EXCLUSIVE
     }
 
     /**
-     * How far a group has come in a partition.
+     * A group's progress in one partition.
      *
-     * @param offset the next offset to consume: the committed one (that of the slowest member of a broadcast group), or the
-     *     first never delivered in shared mode; -1 if the group has not been here
+     * @param offset the next offset to consume: the first undelivered one in shared mode, otherwise the committed one
+     *     (of the slowest member in a broadcast group); -1 if the group has no progress here
      * @param endOffset the offset that the next message will get
-     * @param outstanding shared mode: delivered and not acked
-     * @param oldestOutstanding its offset, -1 if there is none
-     * @param filtered messages that the group's filter dropped since the partition's current leader took over
+     * @param outstanding in shared mode, the number of messages that are delivered but not acknowledged
+     * @param oldestOutstanding the offset of the oldest outstanding message, or -1 if there is none
+     * @param filtered the number of messages that the group's filter dropped since the partition's current leader took
+     *     over
      */
     public record Progress(
             TopicPartition partition,
@@ -52,7 +53,7 @@ public record GroupDescription(
             long oldestOutstanding,
             long filtered) {
 
-        /** With nothing filtered. */
+        /** Creates a progress record with {@code filtered} set to 0. */
         public Progress(
                 TopicPartition partition,
                 long offset,
@@ -63,7 +64,7 @@ public record GroupDescription(
             this(partition, offset, logStartOffset, endOffset, outstanding, oldestOutstanding, 0);
         }
 
-        /** Messages not yet consumed, those outstanding among them. */
+        /** Returns the number of unconsumed messages, including outstanding ones. */
         public long lag() {
             return Math.max(0, endOffset - Math.max(offset, logStartOffset)) + outstanding;
         }

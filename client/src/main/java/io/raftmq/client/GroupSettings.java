@@ -4,17 +4,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer group's settings. Null leaves a setting as it is. They hold for all partitions within moments of the change,
- * for messages that fail from then on; what is resting already keeps its time.
+ * A consumer group's settings. Null leaves a setting unchanged. A change reaches all partitions shortly afterwards and
+ * applies to later failures; messages already in retry backoff keep their redelivery time.
  *
- * @param retry how long a message rests after a failed attempt; at first {@link RetryPolicy#rocketMqLadder()}
- * @param maxAttempts how often a message is delivered at most, 1 to 10,000; at first 16. Each change of a partition's
- *     leader may add one attempt
- * @param whenExhausted what becomes of a message whose last attempt failed; at first DEAD_LETTER
- * @param consumeTimeout the lease of consumers that do not say how long theirs is, 1 s to 12 h; at first 15 min. It is
- *     renewed while a listener runs; one that is not renewed in time counts as a failed attempt
- * @param deadLetterRetention how long a dead letter is kept, at least 1 s; negative: for ever; at first 3 days
- * @param expiredTo what becomes of a message whose time to live is over; at first NOWHERE
+ * @param retry the backoff after a failed attempt; default {@link RetryPolicy#rocketMqLadder()}
+ * @param maxAttempts the maximum number of deliveries, 1 to 10,000; default 16. Each leader change can add one delivery
+ * @param whenExhausted what happens after the last attempt fails; default DEAD_LETTER
+ * @param consumeTimeout the lease of consumers that do not set their own, 1 s to 12 h; default 15 min. It is renewed
+ *     while a listener runs, and its expiry counts as a failed attempt
+ * @param deadLetterRetention how long dead letters are kept, at least 1 s, or negative for no limit; default 3 days
+ * @param expiredTo what happens to a message whose time to live has expired; default NOWHERE
  */
 public record GroupSettings(
         @Nullable RetryPolicy retry,
@@ -24,25 +23,25 @@ public record GroupSettings(
         @Nullable Duration deadLetterRetention,
         @Nullable ExpiredTo expiredTo) {
 
-    /** What becomes of a message whose last attempt failed. */
+    /** What happens to a message after its last attempt fails. */
     public enum WhenExhausted {
-        /** It goes to the group's dead letter queue. */
+        /** It moves to the group's dead letter queue. */
         DEAD_LETTER,
-        /** It is tried again for ever, after the policy's last delay. */
+        /** It is retried forever, with the policy's last delay. */
         BLOCK
     }
 
-    /** What becomes of a message whose time to live is over. */
+    /** What happens to a message whose time to live has expired. */
     public enum ExpiredTo {
         /** It is dropped. */
         NOWHERE,
-        /** It goes to the group's dead letter queue. */
+        /** It moves to the group's dead letter queue. */
         DEAD_LETTER
     }
 
     private static final GroupSettings UNCHANGED = new GroupSettings(null, null, null, null, null, null);
 
-    /** A change of nothing, to begin with. */
+    /** Returns settings that change nothing, as a starting point for the {@code with} methods. */
     public static GroupSettings unchanged() {
         return UNCHANGED;
     }

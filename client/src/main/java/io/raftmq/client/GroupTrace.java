@@ -5,21 +5,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a consumer group stands with a message, and what is remembered of how it came there. The place is exact; the events
- * are the last ones of the partition (65,536 at least), so those of an old message may be gone.
+ * A message's status and history in one consumer group. The status is exact. A partition keeps only its latest events
+ * (at least 65,536), so those of an old message may be missing.
  *
- * @param place where it stands
- * @param attempt deliveries so far that count, while it is outstanding
- * @param member who has it, or had it last; empty if that is not known (any more)
- * @param until LEASED: until when; WAITING: from when it is on offer; else null
- * @param behindOffset PARKED: the first message of its message group; else -1
- * @param failure why its last attempt failed, while it is outstanding; else null
- * @param deadLetter what its dead letter says; null if it has none
- * @param begunOffset where the group began, or was last reset to; -1 if not known
- * @param begunAt when
- * @param membersPast BROADCAST: members that are past it
- * @param members BROADCAST: members that have a place
- * @param events in the order in which they happened; the last 200 at most
+ * @param place the message's status in the group
+ * @param attempt the number of attempts so far, while the message is outstanding
+ * @param member the current or last lease holder, or empty if unknown
+ * @param until the lease's end if LEASED, the redelivery time if WAITING, otherwise null
+ * @param behindOffset if PARKED, the offset of the first message of its message group; otherwise -1
+ * @param failure the last failure while the message is outstanding, otherwise null
+ * @param deadLetter the message's dead letter, or null
+ * @param begunOffset the offset at which the group started or was last reset, or -1 if unknown
+ * @param begunAt when the group started or was last reset
+ * @param membersPast if BROADCAST, the number of members that have passed the message
+ * @param members if BROADCAST, the number of members that have an offset
+ * @param events the last 200 events at most, oldest first
  */
 public record GroupTrace(
         String group,
@@ -39,89 +39,89 @@ public record GroupTrace(
         events = List.copyOf(events);
     }
 
-    /** Where a group stands with a message. */
+    /** A message's status in a consumer group. */
     public enum Place {
-        /** The broker is newer than this client. */
+        /** A newer broker gave a status that this client does not know. */
         UNKNOWN,
-        /** The group has not come to it yet. */
+        /** The group has not reached the message yet. */
         NOT_REACHED,
-        /** A member has it. */
+        /** A member holds a lease on it. */
         LEASED,
-        /** It waits for its next delivery. */
+        /** It is waiting for its next delivery. */
         WAITING,
-        /** It waits for earlier messages of its message group. */
+        /** It is waiting for earlier messages of its message group. */
         PARKED,
         /** It is in the group's dead letter queue. */
         DEAD,
-        /** A member said that it is done. */
+        /** A member acknowledged it. */
         ACKED,
-        /** Its time to live was over, and it went nowhere. */
+        /** Its time to live expired, and it was dropped. */
         EXPIRED,
-        /** The group's filter left it out. */
+        /** It did not match the group's filter. */
         FILTERED,
-        /** It lies before where the group began, or was last reset to. */
+        /** It lies before the offset at which the group started or was last reset. */
         SKIPPED,
-        /** The group has passed it; how it ended is not remembered (any more). */
+        /** The group has passed it, and the outcome is no longer known. */
         DONE,
-        /** It is behind the committed offset of a queue-bound group. */
+        /** It lies before the committed offset of a queue-bound group. */
         COMMITTED,
-        /** Each member of a broadcast group has its own place. */
+        /** The group is a broadcast group, in which each member has its own offset. */
         BROADCAST,
-        /** It was a dead letter, which was deleted, or kept for its time. */
+        /** It was a dead letter that has been deleted or has expired. */
         BURIED;
 
         private static final Place[] ALL = values();
 
-        /** The place with that number on the wire. */
+        /** Returns the status with the given wire code, or UNKNOWN. */
         public static Place of(int code) {
             return code >= 0 && code < ALL.length ? ALL[code] : UNKNOWN;
         }
     }
 
     /**
-     * Why an attempt failed.
+     * A failed attempt.
      *
-     * @param attempt which
-     * @param member who had it; empty if that is not known (any more)
-     * @param note what the consumer said of it: the first 200 bytes
+     * @param attempt the attempt's number
+     * @param member the lease holder, or empty if unknown
+     * @param note the first 200 bytes of the consumer's description of the failure
      */
     public record Failure(DeadLetter.Reason reason, int attempt, String member, Instant time, String note) {}
 
     /**
-     * Something that happened.
+     * An event in a message's history.
      *
-     * @param member who was concerned; empty if nobody was, or it is not known (any more)
-     * @param attempt the delivery it was about, 0 if about none
-     * @param reason why it failed or died; null for other kinds
-     * @param note what the consumer said of it
+     * @param member the member involved, or empty if there was none or it is unknown
+     * @param attempt the attempt concerned, or 0 for none
+     * @param reason why the message failed or was dead-lettered; null for other kinds
+     * @param note the consumer's description of the failure
      */
     public record Event(
             Kind kind, Instant time, String member, int attempt, DeadLetter.@Nullable Reason reason, String note) {}
 
-    /** What may happen to a message in a group. */
+    /** The kinds of event in a message's history. */
     public enum Kind {
-        /** The broker is newer than this client. */
+        /** A newer broker gave a kind that this client does not know. */
         UNKNOWN,
-        /** It was given to a member. */
+        /** The message was leased to a member. */
         LEASED,
-        /** A member said that it is done. */
+        /** A member acknowledged it. */
         ACKED,
         /** An attempt failed. */
         FAILED,
-        /** It was handed back untouched. */
+        /** It was returned without counting an attempt. */
         RETURNED,
-        /** It became a dead letter. */
+        /** It was dead-lettered. */
         DEAD,
-        /** Its time to live was over. */
+        /** Its time to live expired. */
         EXPIRED,
-        /** The group's cursor went over it. */
+        /** The group's cursor skipped it. */
         PASSED,
-        /** It was put on offer once more, redelivered or resent. */
+        /** It was made visible again by a redelivery request or a dead letter resend. */
         OFFERED_AGAIN;
 
         private static final Kind[] ALL = values();
 
-        /** The kind with that number on the wire. */
+        /** Returns the kind with the given wire code, or UNKNOWN. */
         public static Kind of(int code) {
             return code >= 0 && code < ALL.length ? ALL[code] : UNKNOWN;
         }

@@ -6,18 +6,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How {@link Claims#idempotent} recognises what was done. Immutable.
+ * Options for {@link Claims#idempotent}. Immutable.
  *
- * @param group the consumer group; two groups process the same key apart
- * @param key what a message is recognised by; null for a message that is to be processed whenever it comes. No default:
- *     see {@link #byMessageId}, {@link #byKey} and {@link #byProperty} for what each of them recognises. An empty key
- *     stands for the message's id, and one above 1,024 bytes is claimed by its SHA-256 hash
- * @param lease how long a claim outlives a consumer that died, 1 s to 12 h; renewed while the listener runs; default 30 s
- * @param kept how long it is remembered that a key was processed, 1 s to 7 days; default 1 h
- * @param waiting how long a delivery waits while another of the same key is processed, before it is left for a later attempt;
- *     it keeps a listener's thread that long; zero to 1 min; default 1 s
- * @param maxProcessing for how long a claim is renewed while the listener runs, 1 s to 7 days; default 15 min. A listener that
- *     takes longer may be called for the same key again; make it no less than {@link PushConsumerOptions#maxProcessing()}
+ * @param group the consumer group; different groups process the same key independently
+ * @param key extracts a message's key, or returns null if the message should always be processed. There is no default:
+ *     start from {@link #byMessageId}, {@link #byKey} or {@link #byProperty}. An empty key stands for the message's id,
+ *     and one above 1,024 bytes is claimed by its SHA-256 hash
+ * @param lease how long a claim outlives a dead consumer, 1 s to 12 h; default 30 s. It is renewed while the listener
+ *     runs
+ * @param kept how long a key's success is remembered, 1 s to 7 days; default 1 h
+ * @param waiting how long a delivery waits, blocking a listener thread, while another one processes the same key, zero
+ *     to 1 min; default 1 s. After that it is retried later
+ * @param maxProcessing how long a claim is renewed while the listener runs, 1 s to 7 days; default 15 min. After that
+ *     the same key may be processed again, so set it to at least {@link PushConsumerOptions#maxProcessing()}
  */
 public record IdempotentOptions(
         String group,
@@ -35,7 +36,7 @@ public record IdempotentOptions(
         Checks.between(maxProcessing, Duration.ofSeconds(1), Duration.ofDays(7), "maxProcessing");
     }
 
-    /** Recognises repeated deliveries of one stored message, and nothing else. */
+    /** Returns options that recognize only redeliveries of the same stored message. */
     public static IdempotentOptions byMessageId(String group) {
         return new IdempotentOptions(
                 group,
@@ -47,8 +48,8 @@ public record IdempotentOptions(
     }
 
     /**
-     * Recognises messages by the first of their keys, however often they were sent; one without keys by its id. Only for
-     * topics in which a key stands for one thing to be done.
+     * Returns options that recognize a message by its first key, even if it was sent several times, or by its id if it
+     * has no keys. Use them only if each key stands for one unit of work.
      */
     public static IdempotentOptions byKey(String group) {
         return byMessageId(group)
@@ -57,7 +58,10 @@ public record IdempotentOptions(
                         : message.keys().get(0));
     }
 
-    /** Recognises messages by a property, however often they were sent; one that lacks it by its id. */
+    /**
+     * Returns options that recognize a message by a property, even if it was sent several times, or by its id if it
+     * lacks the property.
+     */
     public static IdempotentOptions byProperty(String group, String name) {
         Checks.notNull(name, "a property's name");
         return byMessageId(group)

@@ -3,14 +3,14 @@ package io.raftmq.client;
 import java.time.Instant;
 
 /**
- * The right to a received message for a time. It is worth something only to the consumer that received it.
+ * A consumer's temporary, exclusive right to a received message. Only the consumer that received it can use it.
  *
- * @param id fences: after another delivery, acks under this id change nothing
- * @param deadline when the message is handed to somebody else unless it is acked or renewed, in group time
- * @param deadLetter of a consumed dead letter, its number in its queue; -1 for all other messages
+ * @param id a fencing id: once the message is delivered again, acknowledgements with this id have no effect
+ * @param deadline when the lease expires unless it is acknowledged or renewed, in group time
+ * @param deadLetter a consumed dead letter's number in its queue, or -1 for other messages
  */
 public record Lease(long id, Instant deadline, long deadLetter) {
-    /** The lease of a message that is no dead letter. */
+    /** Creates the lease of a message that is not a dead letter. */
     public Lease(long id, Instant deadline) {
         this(id, deadline, -1);
     }

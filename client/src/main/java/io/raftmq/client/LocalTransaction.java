@@ -1,17 +1,18 @@
 package io.raftmq.client;
 
 /**
- * What is to happen if, and only if, the messages become visible: say, the commit of a database transaction.
+ * The work, such as a database transaction, whose outcome decides whether a transaction's messages become visible.
  *
- * @param <E> what it may throw besides RuntimeException
+ * @param <E> the checked exception that it may throw
  */
 @FunctionalInterface
 public interface LocalTransaction<E extends Exception> {
     /**
-     * Does it, on the thread that sends. The messages are stored by then.
+     * Runs the local transaction on the sending thread, after the half messages are stored.
      *
-     * @return COMMIT once it is done for good; ROLLBACK if it never will be; UNKNOWN if the checker is to find out later
-     * @throws E and then, too, the checker finds out: it may have been done before it threw
+     * @return COMMIT if the work is durably done, ROLLBACK if it never will be, or UNKNOWN to let the checker decide
+     *     later
+     * @throws E if the work fails; the checker then decides, because the work may have completed before the exception
      */
     TransactionDecision execute(Transaction transaction) throws E;
 }

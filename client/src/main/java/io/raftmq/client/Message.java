@@ -11,13 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to be sent. Immutable and thread-safe, with one exception that spares a copy: the body's array is not
- * copied, so do not write to it until the send is done.
+ * A message to send. It is immutable and thread-safe, except that the body array is not copied: do not modify it until
+ * the send completes.
  */
 public final class Message {
-    /** A message has no more keys than this. */
+    /** The maximum number of keys in a message. */
     public static final int MAX_KEYS = 16;
-    /** The property that carries the {@link #dedupeKey}; consumers see it too. */
+    /** The property that holds the {@link #dedupeKey}. Consumers can read it. */
     public static final String DEDUPE_KEY = "raftmq.dedupe-key";
 
     private static final Duration LONGEST_LIFE = Duration.ofDays(3_650);
@@ -68,7 +68,7 @@ public final class Message {
         }
     }
 
-    /** A message with nothing but a body. */
+    /** Creates a message that has only a body. */
     public static Message of(String topic, byte[] body) {
         return builder(topic).body(body).build();
     }
@@ -81,87 +81,94 @@ public final class Message {
         return topic;
     }
 
-    /** The content; the array itself, not a copy. */
+    /** Returns the body array itself, not a copy. */
     public byte[] body() {
         return body;
     }
 
-    /** What consumers filter by, or null. */
+    /** Returns the tag by which consumers can filter, or null. */
     public @Nullable String tag() {
         return tag;
     }
 
-    /** Business keys to find the message by; they do not choose the partition. */
+    /** Returns the business keys by which the message can be found. They do not affect the choice of partition. */
     public List<String> keys() {
         return keys;
     }
 
-    /** In the order they were given. */
+    /** Returns the properties in insertion order. */
     public Map<String, String> properties() {
         return properties;
     }
 
     /**
-     * Messages of one group are in one partition and are delivered one at a time, in order; null: none. The order is that
-     * in which one producer sent them. A {@link #partition()} asked for, or a producer's partition selector, goes before
-     * the group: order holds only within the partition they name. More partitions do not move a group to another.
+     * Returns the message group, or null. Messages of one group go to one partition and are delivered one at a time, in
+     * the order in which a producer sent them. Adding partitions does not move a group. An explicit
+     * {@link #partition()} or a partition selector takes precedence, and order then holds only within the chosen
+     * partition.
      */
     public @Nullable String messageGroup() {
         return messageGroup;
     }
 
-    /** Messages of one key are in one partition, as long as the number of partitions stays; null: none. */
+    /**
+     * Returns the partition key, or null. Messages with the same key go to the same partition while the partition count
+     * is unchanged.
+     */
     public @Nullable String partitionKey() {
         return partitionKey;
     }
 
-    /** The sender's own id of the message, to find it by whatever became of the send; null: none. */
+    /**
+     * Returns the sender's own id for the message, or null. It can find the message even if the outcome of the send is
+     * unknown.
+     */
     public @Nullable String uniqueId() {
         return uniqueId;
     }
 
-    /** The key under which the message is stored once within its topic's dedupe window; null: none. */
+    /** Returns the key under which the message is stored only once within its topic's dedupe window, or null. */
     public @Nullable String dedupeKey() {
         return properties.get(DEDUPE_KEY);
     }
 
-    /** The partition asked for, -1: any. */
+    /** Returns the requested partition, or -1 for any. */
     public int partition() {
         return partition;
     }
 
-    /** An application's own number. */
+    /** Returns an application-defined number. */
     public int flag() {
         return flag;
     }
 
     /**
-     * 0 to 9, 0 = normal. Within a partition, a consumer group gets what has a higher priority first, however long lower
-     * ones have waited: nothing keeps a steady stream of high ones from starving the others.
+     * Returns the priority, from 0 (normal) to 9. Within a partition, a consumer group receives higher priorities
+     * first. A steady stream of high priorities starves lower ones.
      */
     public int priority() {
         return priority;
     }
 
-    /** Not to be delivered before, or null. */
+    /** Returns the earliest delivery time, or null for immediate delivery. */
     public @Nullable Instant deliverAt() {
         return deliverAt;
     }
 
     /**
-     * How long after its arrival in the partition's queue (a timed message's: after its time) it may still be delivered,
-     * by the broker's clock; 1 ms to 10 years; null: as long as it is retained.
+     * Returns how long the message may be delivered after it enters the queue (for a delayed message, after it is due),
+     * by the broker's clock. It is 1 ms to 10 years, or null for as long as the message is retained.
      */
     public @Nullable Duration timeToLive() {
         return timeToLive;
     }
 
-    /** The delay level that was asked for, 1 to 18; 0 = none. */
+    /** Returns the requested delay level, 1 to 18, or 0 for none. */
     public int delayLevel() {
         return delayLevel;
     }
 
-    /** A message like this one, to be changed; whatever is added to messages is to be added here too. */
+    /** Returns a builder initialized with every attribute of this message. */
     public Builder toBuilder() {
         Builder same = new Builder(topic);
         same.body = body;
@@ -186,7 +193,7 @@ public final class Message {
                 + Escapes.line(keys) + "]";
     }
 
-    /** Collects a message; not thread-safe. */
+    /** Builds a {@link Message}, whose accessors document each attribute. Not thread-safe. */
     public static final class Builder {
         private final String topic;
         private byte[] body = new byte[0];
@@ -207,13 +214,13 @@ public final class Message {
             this.topic = topic;
         }
 
-        /** The content; default empty. The array is not copied. */
+        /** Sets the body, which is empty by default. The array is not copied. */
         public Builder body(byte[] value) {
             body = Checks.notNull(value, "body");
             return this;
         }
 
-        /** The content, as UTF-8. */
+        /** Sets the body to a string encoded as UTF-8. */
         public Builder body(String value) {
             return body(Checks.notNull(value, "body").getBytes(StandardCharsets.UTF_8));
         }
@@ -223,13 +230,15 @@ public final class Message {
             return this;
         }
 
-        /** The sender's own id of this message, by which {@link Admin} finds it; default none. */
+        /**
+         * Sets the sender's own id for the message, by which {@link Admin#find} can find it. There is none by default.
+         */
         public Builder uniqueId(@Nullable String value) {
             uniqueId = value;
             return this;
         }
 
-        /** Adds a key, of at most {@value Message#MAX_KEYS}. */
+        /** Adds a key. A message has at most {@value Message#MAX_KEYS}. */
         public Builder key(String value) {
             if (keys.isEmpty()) {
                 keys = new ArrayList<>(2);
@@ -262,13 +271,17 @@ public final class Message {
         }
 
         /**
-         * A key of which the cluster stores one message within the topic's dedupe window (default 4 h): a message sent under
-         * a key again, by whomever, is not stored, and answered with the first one's id as a duplicate. The key decides the
-         * partition if nothing else does, among those that the topic was created with; keys are remembered by partition, so what is sent under one key must always go to
-         * the same one. The key of a timed message is taken when that is stored, and free again if it is cancelled. That of a
-         * transaction's message is taken when the transaction begins, and free again if it is rolled back: until it is
-         * decided, sends under the key are put off (and fail with BUSY in the end), and a transaction whose key is taken does
-         * not begin: it fails with DEDUPE_KEY_TAKEN. At most 1,024 bytes.
+         * Sets a dedupe key of at most 1,024 bytes. Within the topic's dedupe window (default 4 h), a later message
+         * with the same key from any producer is not stored. Its receipt has the first message's id and is marked as a
+         * duplicate.
+         *
+         * <p>Keys are remembered per partition, so all messages with one key must go to the same partition. Unless
+         * something else chooses the partition, the key selects one of those that the topic was created with.
+         *
+         * <p>A delayed message takes its key when it is stored, and frees it if it is cancelled. A transactional
+         * message takes its key when the transaction begins, and frees it on rollback. While the transaction is open,
+         * sends with that key are retried and eventually fail with BUSY. A transaction whose key is already taken fails
+         * with DEDUPE_KEY_TAKEN.
          */
         public Builder dedupeKey(String value) {
             Checks.require(!Checks.notNull(value, "dedupeKey").isEmpty(), "dedupeKey must not be empty");
@@ -276,7 +289,7 @@ public final class Message {
             return property(DEDUPE_KEY, value);
         }
 
-        /** The partition to send to, whatever keys and selectors say; -1, the default: none asked for. */
+        /** Sets the partition, overriding keys and selectors. The default, -1, requests none. */
         public Builder partition(int value) {
             partition = value;
             return this;
@@ -293,9 +306,10 @@ public final class Message {
         }
 
         /**
-         * Delivers the message at that time, to the millisecond, and never before (by the cluster's clock); a time in the
-         * past means at once. At most a year ahead: beyond it the send fails with DELIVERY_TIME_TOO_FAR. Until then it
-         * can be cancelled by the id in its receipt: {@link Admin#cancelTimer}. Null, the default: at once.
+         * Sets the delivery time, with millisecond precision. The message is never delivered earlier by the cluster's
+         * clock. Null (the default) or a past time means now. A time more than 366 days ahead fails the send with
+         * DELIVERY_TIME_TOO_FAR. Until the message is due, {@link Admin#cancelTimer} can cancel it by the id in its
+         * receipt.
          */
         public Builder deliverAt(@Nullable Instant value) {
             deliverAt = value;
@@ -303,14 +317,14 @@ public final class Message {
             return this;
         }
 
-        /** As {@link #deliverAt(Instant)}, so much later than now, by this client's clock. */
+        /** Like {@link #deliverAt(Instant)}, with a delay counted from this call by the client's clock. */
         public Builder delay(Duration value) {
             return deliverAt(Instant.now().plus(Checks.notNull(value, "delay")));
         }
 
         /**
-         * One of RocketMQ's 18 delays, counted from now: 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30 min, 1 h, 2 h. 0 takes
-         * the delay back.
+         * Sets one of RocketMQ's 18 delay levels, counted from this call: 1 s, 5 s, 10 s, 30 s, each minute from 1 to
+         * 10 min, 20 min, 30 min, 1 h and 2 h. Level 0 removes the delay.
          */
         public Builder delayLevel(int value) {
             deliverAt(
@@ -321,17 +335,17 @@ public final class Message {
             return this;
         }
 
-        /** How long it may wait to be delivered; null, the default: as long as it is retained. */
+        /** Sets how long the message may wait for delivery. The default, null, means as long as it is retained. */
         public Builder timeToLive(@Nullable Duration value) {
             timeToLive = value;
             return this;
         }
 
         /**
-         * The result.
+         * Builds the message.
          *
-         * @throws IllegalArgumentException if the topic's name, the partition's number, the priority, the delay level or the time to
-         *     live breaks the rules, or there is both a priority and a message group
+         * @throws IllegalArgumentException if the topic name, partition, number of keys, priority, delay level or time
+         *     to live is invalid, or the message has both a priority and a message group
          */
         public Message build() {
             return new Message(this);

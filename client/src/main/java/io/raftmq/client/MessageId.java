@@ -1,27 +1,28 @@
 package io.raftmq.client;
 
 /**
- * Where a stored message lies. Its text form, {@code TOPICUID-PARTITION-OFFSET} in hexadecimal, decimal and decimal (as
- * in {@code 1f3a-2-40017}), leads straight to it: {@link Admin#message(MessageId)}.
+ * The location of a stored message, which {@link Admin#message(MessageId)} can fetch directly. Its text form is
+ * {@code TOPICUID-PARTITION-OFFSET} with the first part in hexadecimal, as in {@code 1f3a-2-40017}.
  *
- * <p>A message that is held back (timed, or half of a transaction) has no offset yet. Its id has an {@code h} before the
- * last number ({@code 1f3a-2-h17}) and names it as long as it is held back: {@link Admin#cancelTimer(MessageId)}. When it
- * joins the queue it gets an id by its offset, like every other.
+ * <p>A pending delayed or half message has no offset yet. It has a <em>held</em> id with an {@code h} before the last
+ * number, as in {@code 1f3a-2-h17}, which {@link Admin#cancelTimer(MessageId)} accepts. When the message enters the
+ * queue, it gets an ordinary id.
  *
- * @param topicUid the topic's number, never used again for another topic
- * @param offset in the partition; of a held message its number among those held there
- * @param held whether the message is held back
+ * @param topicUid the topic's unique number, which is never reused
+ * @param offset the offset in the partition or, in a held id, the number among the partition's delayed and half
+ *     messages
+ * @param held whether this is a held id
  */
 public record MessageId(long topicUid, int partition, long offset, boolean held) {
-    /** The id of a message in its partition's queue. */
+    /** Creates the id of a message that is in its partition's queue. */
     public MessageId(long topicUid, int partition, long offset) {
         this(topicUid, partition, offset, false);
     }
 
     /**
-     * Reads the text form.
+     * Parses the text form.
      *
-     * @throws IllegalArgumentException if it is not one
+     * @throws IllegalArgumentException if the text is not a message id
      */
     public static MessageId parse(String text) {
         String[] parts = text.split("-", -1);

@@ -1,8 +1,8 @@
 package io.raftmq.client;
 
-/** Handles the messages of a {@link PushConsumer}. Called by several threads at once. */
+/** Processes the messages of a {@link PushConsumer}. It is called concurrently by several threads. */
 @FunctionalInterface
 public interface MessageListener {
-    /** Handles one message and says what becomes of it; an exception counts as RETRY, and so does null. */
+    /** Processes one message and returns its result. An exception or null counts as RETRY. */
     ConsumeResult onMessage(MessageView message);
 }

@@ -4,15 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which stored messages {@link Admin#find} looks for. Immutable.
+ * Selects stored messages for {@link Admin#find}. Immutable.
  *
- * @param topic where
- * @param partition the only one to look in, -1 = all
+ * @param topic the topic to search
+ * @param partition the partition to search, or -1 for all
  * @param key one of the message's keys, or null
- * @param uniqueId the sender's own id of the message, or null; not both
- * @param from stored at or after; null = from the oldest retained
- * @param to stored before; null = until now
- * @param filter what must pass besides, when neither a key nor a unique id is given
+ * @param uniqueId the sender's own id for the message, or null; it cannot be combined with a key
+ * @param from the earliest store time, inclusive; null for the oldest retained message
+ * @param to the latest store time, exclusive; null for now
+ * @param filter an additional filter; it cannot be combined with a key or unique id
  */
 public record MessageQuery(
         String topic,
@@ -32,32 +32,32 @@ public record MessageQuery(
                 "a filter can be combined with a time range, but not with a key or a unique id");
     }
 
-    /** Messages with a key. */
+    /** Returns a query for the messages that have a key. */
     public static MessageQuery byKey(String topic, String key) {
         return new MessageQuery(topic, -1, Checks.notNull(key, "key"), null, null, null, Filter.all());
     }
 
-    /** Messages with a unique id; more than one if a sender gave it twice. */
+    /** Returns a query for the messages that have a unique id. There can be several if a sender reused it. */
     public static MessageQuery byUniqueId(String topic, String uniqueId) {
         return new MessageQuery(topic, -1, null, Checks.notNull(uniqueId, "uniqueId"), null, null, Filter.all());
     }
 
-    /** Messages stored in a stretch of time. */
+    /** Returns a query for the messages stored in a time range. */
     public static MessageQuery byTime(String topic, @Nullable Instant from, @Nullable Instant to) {
         return new MessageQuery(topic, -1, null, null, from, to, Filter.all());
     }
 
-    /** The same, stored in a stretch of time. */
+    /** Returns a copy restricted to a range of store times. */
     public MessageQuery between(@Nullable Instant newFrom, @Nullable Instant newTo) {
         return new MessageQuery(topic, partition, key, uniqueId, newFrom, newTo, filter);
     }
 
-    /** The same, in one partition. */
+    /** Returns a copy restricted to one partition. */
     public MessageQuery in(int onlyPartition) {
         return new MessageQuery(topic, onlyPartition, key, uniqueId, from, to, filter);
     }
 
-    /** The same, of what passes a filter. */
+    /** Returns a copy restricted to messages that match a filter. */
     public MessageQuery passing(Filter newFilter) {
         return new MessageQuery(topic, partition, key, uniqueId, from, to, newFilter);
     }

@@ -5,19 +5,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's story, from the replicated state of its partition: where it is, where every consumer group stands with it, and
- * what happened. Times are group times of the partition unless something else is said.
+ * A message's location, its status in every consumer group and its history, read from its partition's replicated state.
+ * Times are in the partition's group time unless stated otherwise.
  *
- * @param topic of the message
- * @param id by its offset; of a message that has none yet, or never got one, its held id
- * @param state where it is
- * @param message the message itself; null if it is not to be had (any more, or yet)
- * @param source who sent it; null if its producer was not idempotent, or the message is not to be had
- * @param raftIndex of the Raft entry that stored it, 0 if not known
- * @param queuedIndex of the one that put it into the queue, 0 if none did
- * @param logIndex of the one where its bytes lie now; another than {@code raftIndex} once it was carried forward
- * @param hold what is known of its time of being held back, if it was asked for by its held id; else null
- * @param groups each group known in the partition, by name
+ * @param topic the message's topic
+ * @param id the message's id, which is its held id if it has no offset
+ * @param state the message's state
+ * @param message the message, or null if it is not available
+ * @param source the producer session, or null if the producer was not idempotent or the message is not available
+ * @param raftIndex the index of the Raft entry that stored the message, or 0 if unknown
+ * @param queuedIndex the index of the entry that put it into the queue, or 0 if none did
+ * @param logIndex the index of the entry that holds its bytes now; it differs from {@code raftIndex} once the batch has
+ *     been rewritten at the log's end
+ * @param hold the details of its delay or transaction if it was traced by its held id, otherwise null
+ * @param groups every consumer group known in the partition, sorted by name
  */
 public record MessageTrace(
         String topic,
@@ -34,51 +35,56 @@ public record MessageTrace(
         groups = List.copyOf(groups);
     }
 
-    /** Where a message is. */
+    /** The state of a message in its partition. */
     public enum State {
-        /** It never was, or is not known any more; or the broker is newer than this client. */
+        /**
+         * The message never existed or is no longer known, or a newer broker gave a state that this client does not
+         * know.
+         */
         UNKNOWN,
         /** It is in its partition's queue. */
         QUEUED,
-        /** Retention has passed it. A group that has it outstanding, or as a dead letter, has it still. */
+        /**
+         * Retention has removed it from the queue. A group that has it outstanding or as a dead letter still keeps it.
+         */
         NOT_RETAINED,
-        /** The partition has not come to that offset yet. */
+        /** The partition has not reached that offset yet. */
         NOT_STORED,
-        /** It waits for its time. */
+        /** It is a delayed message that is not due yet. */
         TIMED,
-        /** It waits for its transaction's decision. */
+        /** It is a half message whose transaction is undecided. */
         HALF,
-        /** It was timed, and cancelled. */
+        /** It is a delayed message that was cancelled. */
         CANCELLED,
         /** Its transaction was rolled back. */
         ROLLED_BACK;
 
         private static final State[] ALL = values();
 
-        /** The state with that number on the wire. */
+        /** Returns the state with the given wire code, or UNKNOWN. */
         public static State of(int code) {
             return code >= 0 && code < ALL.length ? ALL[code] : UNKNOWN;
         }
     }
 
     /**
-     * Who sent it.
+     * The producer session that sent a message.
      *
-     * @param producerId the producer's session
-     * @param sequence counted by the producer and partition, from 0
+     * @param producerId the session's id
+     * @param sequence the sequence number, counted from 0 per producer and partition
      */
     public record Source(long producerId, int epoch, long sequence) {}
 
     /**
-     * How it was, or is, held back.
+     * The details of a delayed or half message.
      *
-     * @param due when it joins the queue, of a timed message that waits; else null
-     * @param producerGroup who is asked what became of its transaction, while that is open; else empty
-     * @param checks how often it was asked
-     * @param nextCheck when it is asked next, or null
-     * @param expires when its transaction is rolled back by force, or null
-     * @param ended when it was released, cancelled or decided; null while it is held
-     * @param decidedBy who decided its transaction; null if nobody did, or it has none
+     * @param due when a pending delayed message enters the queue, otherwise null
+     * @param producerGroup the group that receives checks while the transaction is open, otherwise empty
+     * @param checks the number of transaction checks so far
+     * @param nextCheck the time of the next check, or null
+     * @param expires when the transaction times out and is rolled back, or null
+     * @param ended when the message was released, cancelled or decided; null while it is pending
+     * @param decidedBy who decided the transaction, or null if it is undecided or there is none
      */
     public record Hold(
             @Nullable Instant due,
@@ -91,13 +97,13 @@ public record MessageTrace(
 
     /** Who decided a transaction. */
     public enum DecidedBy {
-        /** Its producer, of its own accord. */
+        /** Its producer decided it without being asked. */
         PRODUCER,
-        /** A producer of the group that was asked. */
+        /** A producer of the group answered a transaction check. */
         CHECK,
-        /** An operator. */
+        /** An operator resolved it. */
         OPERATOR,
-        /** Nobody, in time: it was rolled back by force. */
+        /** It timed out and was rolled back. */
         TIMEOUT
     }
 }

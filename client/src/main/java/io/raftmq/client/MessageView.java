@@ -8,19 +8,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received message. Its bytes were checked against the CRC that its producer computed. Immutable and thread-safe, as
- * long as nobody writes to the body's array.
+ * A received message, whose bytes have passed a CRC check. It is immutable and thread-safe as long as the body array is
+ * not modified.
  *
- * @param body the content; the array itself, not a copy
- * @param properties in the order of their sender
- * @param uniqueId the sender's own id of it, or null
- * @param flag the application's own number
- * @param priority 0 = normal
- * @param bornTime when its producer built it, by the producer's clock
- * @param bornHost where, or null
- * @param storeTime when the partition's leader took it in, in group time
- * @param attempt 1 = first delivery; always 1 for a pull consumer
- * @param lease the right to it; null for a pull consumer, which owns nothing
+ * @param body the body array itself, not a copy
+ * @param properties the properties in the sender's order
+ * @param uniqueId the sender's own id for the message, or null
+ * @param flag an application-defined number
+ * @param priority the priority, from 0 (normal) to 9
+ * @param bornTime when the message was produced, by the producer's clock
+ * @param bornHost the host that produced it, or null
+ * @param storeTime when the partition's leader accepted it, in group time
+ * @param attempt the delivery attempt, starting at 1; always 1 for a pull consumer
+ * @param lease the lease on the message, or null if it was read by offset
  */
 @SuppressWarnings("ArrayRecordComponent") // a copy or a wrapper for each message would cost too much
 public record MessageView(
@@ -52,37 +52,37 @@ public record MessageView(
         return new TopicPartition(topic, id.partition());
     }
 
-    /** The body as UTF-8. */
+    /** Returns the body decoded as UTF-8. */
     public String bodyAsString() {
         return new String(body, StandardCharsets.UTF_8);
     }
 
-    /** The same message under another lease. */
+    /** Returns a copy with another lease. */
     public MessageView withLease(Lease other) {
         return copy(id, properties, attempt, other);
     }
 
-    /** The same message, delivered for the {@code number}-th time, under a lease. */
+    /** Returns a copy with the given attempt number and lease. */
     public MessageView withDelivery(int number, Lease given) {
         return copy(id, properties, number, given);
     }
 
-    /** The same message, delivered for the {@code number}-th time, without a lease. */
+    /** Returns a copy with the given attempt number and no lease. */
     public MessageView withAttempt(int number) {
         return copy(id, properties, number, null);
     }
 
-    /** The same message under another offset of its partition. */
+    /** Returns a copy with another offset in the same partition. */
     public MessageView withOffset(long other) {
         return withId(new MessageId(id.topicUid(), id.partition(), other));
     }
 
-    /** The same message under another id. */
+    /** Returns a copy with another id. */
     public MessageView withId(MessageId other) {
         return copy(other, properties, attempt, lease);
     }
 
-    /** The same message with other properties. */
+    /** Returns a copy with other properties. */
     public MessageView withProperties(Map<String, String> others) {
         return copy(id, others, attempt, lease);
     }
@@ -107,7 +107,7 @@ public record MessageView(
                 newLease);
     }
 
-    /** Two views are equal if they are deliveries of one stored message under one lease. */
+    /** Two views are equal if they have the same message id, attempt and lease. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof MessageView that

@@ -1,7 +1,7 @@
 package io.raftmq.client;
 
 /**
- * What a reset does in one partition; see {@link Admin#previewReset(String, String, StartFrom)}.
+ * The effect of a reset in one partition; see {@link Admin#previewReset(String, String, StartFrom)}.
  *
  * @param before the group's progress before the reset
  * @param offset the next offset to consume after it
@@ -12,7 +12,9 @@ public record OffsetMove(GroupDescription.Progress before, long offset) {
         return before.partition();
     }
 
-    /** The group's lag after the reset. Less than {@code before().lag()} means that messages are skipped. */
+    /**
+     * Returns the group's lag after the reset. A value below {@code before().lag()} means that messages are skipped.
+     */
     public long lag() {
         return Math.max(0, before.endOffset() - offset);
     }

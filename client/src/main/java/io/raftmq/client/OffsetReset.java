@@ -1,11 +1,11 @@
 package io.raftmq.client;
 
-/** Where a pull consumer goes on when its position is not retained any more, or when it has none. */
+/** Determines where a pull consumer continues when it has no position or its position is no longer retained. */
 public enum OffsetReset {
-    /** The oldest retained message. */
+    /** Continue at the oldest retained message. */
     EARLIEST,
-    /** The end. */
+    /** Continue at the end of the partition. */
     LATEST,
-    /** Nowhere: the poll fails with OFFSET_OUT_OF_RANGE, and so does a start without a position. */
+    /** Fail the poll with OFFSET_OUT_OF_RANGE, also when starting without a position. */
     ERROR
 }

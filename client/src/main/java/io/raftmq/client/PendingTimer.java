@@ -3,10 +3,10 @@ package io.raftmq.client;
 import java.time.Instant;
 
 /**
- * A timed message that was not delivered yet.
+ * A delayed message that has not fired yet.
  *
- * @param messageId the one in the receipt of its send
- * @param deliverAt when it will be delivered
- * @param storeTime when it was sent, in the partition's group time
+ * @param messageId the id from the message's {@link SendReceipt}
+ * @param deliverAt when the message is due
+ * @param storeTime when it was stored, in the partition's group time
  */
 public record PendingTimer(MessageId messageId, String topic, Instant deliverAt, Instant storeTime) {}

@@ -4,75 +4,83 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends messages. Thread-safe; share one.
+ * Sends messages. It is thread-safe, so share one instance.
  *
- * <p>Sends are idempotent: however often a send is retried, over however many changes of leader, it is stored once, and
- * the messages of one partition are stored in the order of the calls that sent them.
+ * <p>Sends are idempotent by default: a retried message is stored once, even across failovers. The messages of one
+ * partition are stored in the order of the calls that sent them.
  *
- * <p>A message goes to the partition that it names; else to the one that the options' {@link PartitionSelector} chooses;
- * else by the hash of its message group or partition key; else to the partitions in turn, whole batches at a time.
+ * <p>A message goes to its explicit partition, else to the one that the {@link PartitionSelector} chooses, else to the
+ * one given by the hash of its message group, partition key or dedupe key. Other messages rotate over the partitions in
+ * whole batches.
  *
- * <p>No linger is needed: a message leaves at once while its partition has few requests on the way, and joins a batch
- * while it has many. What waits in the producer is bounded; at the bound sends wait, or fail, as the options say.
+ * <p>Batching is automatic and needs no linger time: a message is sent at once while its partition has few requests in
+ * flight, and joins a batch otherwise. When the buffer is full, sends block or fail according to
+ * {@link ProducerOptions}.
  *
- * <p>Futures complete on the client's callback threads, in order for each partition; chain long work to them with an
- * executor of its own. A send may be stored before {@link #sendAsync(Message)} has returned: what is chained to its future
- * then runs at once on the thread that chains it, as with any {@link CompletableFuture}.
+ * <p>Futures complete on the client's callback threads, in order per partition. Run long callbacks on your own
+ * executor. A send may complete before {@link #sendAsync(Message)} returns; as with any {@link CompletableFuture}, a
+ * callback then runs at once on the thread that adds it.
  */
 public interface Producer extends AutoCloseable {
 
     /**
-     * Sends and waits until the message is stored.
+     * Sends a message and waits until it is stored.
      *
-     * @throws RaftMqException if it could not be stored within {@link ProducerOptions#deliveryTimeout()}, or was refused
+     * @throws RaftMqException if it was refused, or could not be stored within
+     *     {@link ProducerOptions#deliveryTimeout()}
      */
     SendReceipt send(Message message);
 
     /**
-     * Sends without waiting for the answer. May wait for room in the buffer, as {@link ProducerOptions} says.
+     * Sends a message without waiting for the response. The call may block for buffer space; see
+     * {@link ProducerOptions#maxBlock()}.
      *
-     * @return completes with the receipt, or with a {@link RaftMqException}. Cancelling it does not recall the message
+     * @return a future that completes with the receipt or a {@link RaftMqException}. Cancelling it does not stop the
+     *     send
      */
     CompletableFuture<SendReceipt> sendAsync(Message message);
 
     /**
-     * Sends in the same way, and nobody is told how it ended.
+     * Sends a message like {@link #sendAsync(Message)}, but does not report the outcome.
      *
-     * @throws RaftMqException if there is no room in the buffer, or the producer is closed
+     * @throws RaftMqException if the buffer is full or the producer is closed
      */
     void sendOneWay(Message message);
 
     /**
-     * Sends all and waits until all are stored. Those of one partition are stored one behind the other and share
-     * batches, but the list is not atomic: after a failure, some may be stored.
+     * Sends all messages and waits until they are stored. Those of one partition are stored in order and share batches.
+     * The call is not atomic: after a failure, some may be stored.
      *
-     * @return the receipts, in the list's order
+     * @return the receipts, in the order of the list
      * @throws RaftMqException the first failure
      */
     List<SendReceipt> sendBatch(List<Message> messages);
 
     /**
-     * Sends all over their topics' partitions, and waits until each is stored or has failed: one call, and one result a
-     * message. Nothing ties them together: some may be stored and others not, and consumers see each as soon as it is
-     * stored. If the thread is interrupted, the call returns, and messages still in flight have the result INTERRUPTED.
+     * Sends all messages, to any topics and partitions, and waits until each is stored or has failed. The call is not
+     * atomic, and consumers see each message as soon as it is stored. If the thread is interrupted, the call returns,
+     * and messages still in flight have the result INTERRUPTED.
      *
-     * @return in the list's order
+     * @return one result per message, in the order of the list
      */
     List<SendResult> sendEach(List<Message> messages);
 
-    /** Sends all without waiting for the answers; completes as {@link #sendBatch} returns. */
+    /** Like {@link #sendBatch}, but returns a future instead of waiting for the responses. */
     CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages);
 
     /**
-     * Waits until everything sent before has been stored or has failed, and its futures are complete. On a callback thread it
-     * does not wait for these: they may be about to complete on the same one.
+     * Waits until all earlier sends have succeeded or failed and their futures are complete. On a callback thread it
+     * does not wait for the futures, because they may need that thread.
      */
     void flush();
 
-    /** The number of partitions of a topic, from the routes at hand; asks the cluster, and creates, if need be. */
+    /**
+     * Returns a topic's partition count from the cached route. If there is none, it asks the cluster, which may create
+     * the topic.
+     */
     int partitionCount(String topic);
 
-    /** Waits as {@link #flush} does, at most for the delivery timeout, then fails what is left with CLOSED. */
+    /** Waits like {@link #flush} for up to the delivery timeout, then fails the remaining sends with CLOSED. */
     @Override
     void close();
 }

@@ -4,17 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a partition has of one producer session. Every session numbers its messages per partition, from 0; so what is missing
- * or there twice shows.
+ * The audit result for one producer session in one partition. A session numbers its messages from 0 in each partition,
+ * which reveals gaps and duplicates.
  *
- * @param producerId the session
- * @param queued messages of it found in the partition's queue, repeats not counted
- * @param gaps runs of numbers of which no message was found, below what the partition says it has taken; empty where that
- *     cannot be told, because the partition's oldest messages are not retained any more
- * @param repeats messages found that had been found before
- * @param unqueued messages that the partition took and did not put into the queue then: repeats by their dedupe key, and
- *     timed and transactional ones, which may have come into it since
- * @param lastSent when the partition took its last batch; {@link Instant#EPOCH} if it has forgotten the session
+ * @param producerId the session's id
+ * @param queued the number of distinct messages found in the queue
+ * @param gaps the ranges of accepted sequence numbers for which no message was found; empty where that cannot be
+ *     determined because the oldest messages are no longer retained
+ * @param repeats the number of duplicates found
+ * @param unqueued the number of messages that were accepted but not queued at that time: dedupe repeats, and delayed
+ *     and half messages, which may have been queued since
+ * @param lastSent when the partition accepted the session's last batch, or {@link Instant#EPOCH} if the session has
+ *     expired
  */
 public record ProducerAudit(
         TopicPartition partition,
@@ -26,9 +27,9 @@ public record ProducerAudit(
         long unqueued,
         Instant lastSent) {
     /**
-     * A run of numbers without messages.
+     * A range of sequence numbers without messages.
      *
-     * @param to the last one
+     * @param to the last number, inclusive
      */
     public record Gap(long from, long to) {
         public long size() {
@@ -40,17 +41,17 @@ public record ProducerAudit(
         gaps = List.copyOf(gaps);
     }
 
-    /** Messages in all gaps. */
+    /** Returns the number of messages in all gaps. */
     public long missing() {
         return gaps.stream().mapToLong(Gap::size).sum();
     }
 
-    /** Messages that are missing and that no dedupe key, timer or transaction accounts for. */
+    /** Returns the number of missing messages that no dedupe key, delay or transaction explains. */
     public long lost() {
         return Math.max(0, missing() - unqueued);
     }
 
-    /** Whether nothing was lost and nothing is there twice. */
+    /** Returns whether no message was lost or duplicated. */
     public boolean isClean() {
         return lost() == 0 && repeats == 0;
     }

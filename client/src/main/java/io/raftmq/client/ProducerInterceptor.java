@@ -3,24 +3,25 @@ package io.raftmq.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees every message of a producer on its way out and what became of it: for tracing, checks, headers. Interceptors are
- * called in the order of {@link ProducerOptions#interceptors()}; one that throws is passed over, and that is logged. They
- * are called by several threads at once, {@link #beforeSend} by the sender's own, {@link #afterSend} by one of the client's
- * callback threads: neither is to block.
+ * Observes each message that a producer sends, and its outcome, for example to add tracing properties. Interceptors run
+ * in the order of {@link ProducerOptions#interceptors()}. One that throws is skipped and logged.
+ *
+ * <p>They are called concurrently, {@link #beforeSend} on the sending thread and {@link #afterSend} on a callback
+ * thread. Neither method may block.
  */
 public interface ProducerInterceptor {
 
-    /** Before the message is sent; answers the one to send in its place, or the same. Its topic must stay. */
+    /** Called before a message is sent. Returns the message to send, which must have the same topic. */
     default Message beforeSend(Message message) {
         return message;
     }
 
     /**
-     * Once it is known what became of the message, after all retries.
+     * Called once the outcome is known, after all retries.
      *
-     * @param message as it was sent
-     * @param receipt where it is stored; null if it failed
-     * @param failure why it failed; null if it did not
+     * @param message the message as it was sent
+     * @param receipt the receipt, or null if the send failed
+     * @param failure the failure, or null if the send succeeded
      */
     default void afterSend(Message message, @Nullable SendReceipt receipt, @Nullable RaftMqException failure) {}
 }

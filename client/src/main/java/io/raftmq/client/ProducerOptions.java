@@ -6,33 +6,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a producer sends. Immutable.
+ * Options for a {@link Producer}. Immutable.
  *
- * @param producerGroup a name for this producer and its like; default empty
- * @param idempotent whether retries are recognised by the brokers; default true. False saves one request at the start, and
- *     a retry may then store a message twice
- * @param deliveryTimeout from the call to the end of all retries; default 30 s
- * @param maxBlock how long a send waits for room in the buffer, or for the first route of a topic; default 10 s
- * @param bufferBytes what may wait in the producer and on the way, bytes; default 64 MiB
- * @param bufferMessages the same, messages; default 65,536
- * @param failWhenFull true: an asynchronous send at the bound fails at once with {@link FailureCode#BUFFER_FULL} instead
- *     of waiting; default false
- * @param maxBatchBytes a batch's messages, before compression; default 512 KiB. A batch that may leave does so at
- *     500 KiB whatever this says. A compressed one is sent whole to a consumer, however few of its messages that takes
- * @param maxMessageBytes a message above this is refused before it is sent; default 4 MiB. The topic's limit applies
- *     too, and no topic takes more than 7 MiB
- * @param maxInFlight batches on the way per partition; default 5; one if it is not idempotent, since nothing else keeps their
- *     order then
- * @param compression of batches above 4 KiB; default none, since brokers and consumers work least on bytes as they are
- * @param autoCreateTopics whether sending to a topic that does not exist creates it, if the cluster allows that; default
- *     true
- * @param partitionSelector chooses partitions; default null: see {@link Producer}
- * @param retryOtherPartition whether messages that are bound to no partition may be moved to another one, once their own
- *     has had no leader for 5 s, and only if every attempt so far was refused in a way that proves that nothing was
- *     stored; default true
- * @param bornHost what its messages say of where they were built, at most 255 bytes; default an address of this machine;
- *     empty: nothing
- * @param interceptors called around every send, in that order; default none
+ * @param producerGroup a name for this kind of producer, at most 127 bytes; default empty
+ * @param idempotent whether brokers recognize retries; default true. False saves one request at startup, but a retry
+ *     may then store a message twice
+ * @param deliveryTimeout the time limit for a send, including retries; default 30 s
+ * @param maxBlock how long a send waits for buffer space or for a topic's first route; default 10 s
+ * @param bufferBytes the limit on buffered and in-flight bytes, at least {@code maxMessageBytes}; default 64 MiB
+ * @param bufferMessages the limit on buffered and in-flight messages; default 65,536
+ * @param failWhenFull whether an asynchronous send fails at once with {@link FailureCode#BUFFER_FULL} instead of
+ *     blocking; default false
+ * @param maxBatchBytes the maximum uncompressed batch size, 1 KiB to 4 MiB; default 512 KiB. A batch that can be sent
+ *     is sent at 500 KiB regardless. A consumer receives a compressed batch whole, even if it needs only a few of its
+ *     messages
+ * @param maxMessageBytes the size above which the client refuses a message; default 4 MiB. The topic's limit applies
+ *     too, and no topic accepts more than 7 MiB
+ * @param maxInFlight the number of batches in flight per partition, 1 to 5; default 5. A non-idempotent producer uses 1
+ *     to preserve order
+ * @param compression the compression for batches above 4 KiB; default none, which costs brokers and consumers the least
+ *     CPU
+ * @param autoCreateTopics whether sending to a missing topic creates it, if the cluster allows that; default true
+ * @param partitionSelector chooses partitions; default null, for the rules described in {@link Producer}
+ * @param retryOtherPartition whether a message that is not bound to a partition may move to another one after its own
+ *     has had no leader for 5 s; default true. It moves only if every attempt so far certainly stored nothing
+ * @param bornHost the host that messages report as their origin, at most 255 bytes, or empty for none; default an
+ *     address of this machine
+ * @param interceptors the interceptors, called in this order around every send; default none
  */
 public record ProducerOptions(
         String producerGroup,
@@ -76,7 +76,7 @@ public record ProducerOptions(
         return new Builder();
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link ProducerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private String producerGroup = "";
         private boolean idempotent = true;
@@ -172,16 +172,16 @@ public record ProducerOptions(
             return this;
         }
 
-        /** Adds an interceptor behind those added before. */
+        /** Adds an interceptor, which runs after those added earlier. */
         public Builder intercept(ProducerInterceptor value) {
             interceptors.add(value);
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public ProducerOptions build() {
             return new ProducerOptions(

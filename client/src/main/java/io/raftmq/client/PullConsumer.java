@@ -9,83 +9,86 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Reads partitions by offset, in order, and owns its positions. It belongs to a group only to keep committed offsets
- * there. Partitions are read ahead in the background, within the bounds of the options.
+ * Reads explicitly assigned partitions in offset order and tracks its own positions. It uses a consumer group only to
+ * store committed offsets. Partitions are prefetched in the background, within the limits of
+ * {@link PullConsumerOptions}.
  *
- * <p>Not thread-safe, {@link #close} and {@link #wakeup} apart.
+ * <p>Not thread-safe, except for {@link #close} and {@link #wakeup}.
  */
 public interface PullConsumer extends AutoCloseable {
 
     /**
-     * The partitions to read from now on; what was assigned before and is not named is dropped. A partition begins at
-     * its group's committed offset if there is one, else where {@link PullConsumerOptions#offsetReset()} says.
+     * Replaces the set of partitions to read. A partition starts at the group's committed offset or, if there is none,
+     * according to {@link PullConsumerOptions#offsetReset()}.
      */
     void assign(Collection<TopicPartition> partitions);
 
     /**
-     * All partitions that the topic has now. {@code %DLQ%GROUP} stands for the dead letters of a group in every topic it
-     * subscribes to now; such a partition has the topic {@code %DLQ%GROUP/TOPIC}, positions in it are numbers of letters
-     * ({@link #position}, not the messages' offsets), and no group keeps them: begin where you left off by {@link #seek}.
+     * Assigns all current partitions of a topic.
      *
-     * @throws RaftMqException UNKNOWN_TOPIC; UNKNOWN_GROUP
+     * <p>{@code %DLQ%GROUP} assigns a group's dead letters in every topic that it currently subscribes to. Those
+     * partitions have the topic {@code %DLQ%GROUP/TOPIC}. Their {@link #position} is a dead letter number, not a
+     * message offset, and is not stored in any group: use {@link #seek} to resume.
+     *
+     * @throws RaftMqException UNKNOWN_TOPIC or UNKNOWN_GROUP
      */
     void assignTopic(String topic);
 
-    /** What is assigned. */
+    /** Returns the assigned partitions. */
     Set<TopicPartition> assignment();
 
-    /** The next poll reads on from {@code offset}. */
+    /** Makes the next poll read from {@code offset}. */
     void seek(TopicPartition partition, long offset);
 
-    /** To the oldest retained message. */
+    /** Seeks to the oldest retained message. */
     void seekToBeginning(TopicPartition partition);
 
-    /** To the end. */
+    /** Seeks to the end of the partition. */
     void seekToEnd(TopicPartition partition);
 
-    /** To the first message stored at or after a time. */
+    /** Seeks to the first message stored at or after a time. */
     void seekToTime(TopicPartition partition, Instant time);
 
     /**
-     * The next messages, at most {@link PullConsumerOptions#maxPollMessages()}; those of one partition in order.
+     * Returns up to {@link PullConsumerOptions#maxPollMessages()} messages, in order within each partition.
      *
-     * @param timeout how long to wait for the first; then the list is empty
-     * @throws RaftMqException OFFSET_OUT_OF_RANGE if so chosen; CORRUPT_BATCH if bytes did not match their CRC, even
-     *     when read again
+     * @param timeout how long to wait for the first message before returning an empty list
+     * @throws RaftMqException OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}; CORRUPT_BATCH if a batch still fails
+     *     its CRC check when it is fetched again
      */
     List<MessageView> poll(Duration timeout);
 
-    /** The offset of the next message that a poll will return. */
+    /** Returns the offset of the next message that a poll will return. */
     long position(TopicPartition partition);
 
-    /** Commits the positions of all assigned partitions to the group. Returns once it is done. */
+    /** Commits the positions of all assigned partitions to the group, and waits for the result. */
     void commit();
 
     /**
-     * Commits the given offsets: of each partition, the next one to read.
+     * Commits the given offsets, each of which is the next offset to read.
      *
      * @throws IllegalStateException if the consumer has no group
-     * @throws RaftMqException what kept one of them from being committed; UNKNOWN_TOPIC if the topic that was polled has been deleted,
-     *     even if another one has its name now: the next polls read that one from its beginning
+     * @throws RaftMqException if an offset could not be committed. The code is UNKNOWN_TOPIC if the polled topic was
+     *     deleted, even if it has been recreated; later polls read the new topic from its beginning
      */
     void commit(Map<TopicPartition, Long> offsets);
 
-    /** What the group has committed there, if anything. */
+    /** Returns the group's committed offset in a partition, if there is one. */
     OptionalLong committed(TopicPartition partition);
 
-    /** The oldest retained offset. */
+    /** Returns the oldest retained offset. */
     long beginningOffset(TopicPartition partition);
 
-    /** The offset that the next message will get. */
+    /** Returns the offset that the next message will get. */
     long endOffset(TopicPartition partition);
 
-    /** The first offset stored at or after a time; the end if there is none. */
+    /** Returns the offset of the first message stored at or after a time, or the end offset if there is none. */
     long offsetAt(TopicPartition partition, Instant time);
 
-    /** Lets a waiting poll return at once; any thread may call it. */
+    /** Makes a waiting poll return at once. Any thread may call it. */
     void wakeup();
 
-    /** Stops reading. Commits nothing. */
+    /** Stops reading, without committing. */
     @Override
     void close();
 }

@@ -5,18 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a pull consumer reads. Immutable.
+ * Options for a {@link PullConsumer}. Immutable.
  *
- * @param group where committed offsets are kept, each until a week after it was last committed, changed or not; default null:
- *     nothing can be committed
- * @param offsetReset default earliest
- * @param filter which messages of the assigned partitions are wanted; default all
- * @param maxPollMessages that one poll returns; default 1,000
- * @param fetchBytes that one request asks for at most; default 2 MiB. A consumer of many partitions asks for less: they
- *     share 16 MiB, down to 1 MiB each
- * @param prefetchBytes a partition asks for no more while so much is read ahead and not yet polled, so it holds that and one answer at
- *     most; more than eight partitions share eight times as much; default 4 MiB
- * @param interceptors see each message; default none
+ * @param group the group that stores committed offsets; default null, which disables commits. An offset expires 7 days
+ *     after its last commit, and committing an unchanged offset renews it
+ * @param offsetReset where to start without a valid position; default earliest
+ * @param filter the messages to return; default all
+ * @param maxPollMessages the maximum number of messages per poll; default 1,000
+ * @param fetchBytes the maximum size of one fetch, at most 4 MiB; default 2 MiB. With many partitions, fetches shrink
+ *     to share 16 MiB, down to 1 MiB each
+ * @param prefetchBytes the amount of unpolled data at which a partition stops fetching; default 4 MiB. A partition
+ *     holds at most this plus one response, and more than eight partitions share eight times this amount
+ * @param interceptors the interceptors, which see each message; default none
  */
 public record PullConsumerOptions(
         @Nullable String group,
@@ -41,7 +41,7 @@ public record PullConsumerOptions(
 
     private static final PullConsumerOptions DEFAULTS = builder().build();
 
-    /** No group, from the earliest. */
+    /** Returns the default options: no group, starting at the earliest message. */
     public static PullConsumerOptions defaults() {
         return DEFAULTS;
     }
@@ -50,7 +50,7 @@ public record PullConsumerOptions(
         return new Builder();
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link PullConsumerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private @Nullable String group;
         private OffsetReset offsetReset = OffsetReset.EARLIEST;
@@ -92,16 +92,16 @@ public record PullConsumerOptions(
             return this;
         }
 
-        /** Adds an interceptor within those added before. */
+        /** Adds an interceptor, which is nested inside those added earlier. */
         public Builder intercept(ConsumerInterceptor value) {
             interceptors.add(value);
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public PullConsumerOptions build() {
             return new PullConsumerOptions(

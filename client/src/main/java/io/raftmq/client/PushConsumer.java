@@ -1,72 +1,73 @@
 package io.raftmq.client;
 
 /**
- * Hands messages to a {@link MessageListener}, at least once. What follows is of shared groups, the default; see below for the
- * others. Every member of its group may get any message of any
- * partition; a message is with one member at a time, under a lease that is renewed while the listener runs, for as long
- * as {@link PushConsumerOptions#maxProcessing()} allows. A message whose listener fails comes again when the group's {@link GroupSettings retry policy} or the listener says, and goes to
- * the group's dead letter queue after its last attempt.
+ * Delivers messages to a {@link MessageListener} at least once. Thread-safe.
  *
- * <p>A member leases only what its listeners will begin within about a second, and hands back what has waited for a thread for
- * two. When a member dies, its messages come again at no cost in attempts; one that was held by a dying member twice is then
- * processed alone, so that a message which kills the process becomes a dead letter and its neighbours do not.
+ * <p>In a <b>shared</b> group, the default, any member can receive any message. One member at a time holds a lease on
+ * it, which is renewed while the listener runs, for up to {@link PushConsumerOptions#maxProcessing()}. A failed message
+ * is redelivered according to the group's {@link GroupSettings retry policy} or the listener's result, and is
+ * dead-lettered after its last attempt.
  *
- * <p>In the other {@link PushMode modes} a partition's messages are read by offset, by the members that have it. Up to where all
- * of them are done is committed every second and when the partition goes to another member, which first waits a few seconds
- * for running listeners; what was done behind that is delivered again after a crash. What fails is tried again by this
- * consumer, after the options' delays, and passed over after their number of attempts: nothing goes to a dead letter queue. A
- * message that fails holds back its message group, and the commits; so of each partition no more than {@link
- * PushConsumerOptions#maxPendingMessages()} are read from the first that is not done. While a listener hangs ({@link
- * PushConsumerOptions#maxProcessing()}), an exclusive or queue-bound member leaves the group, and others get its partitions.
+ * <p>A member leases only what its listeners will start within about a second, and returns messages that have waited
+ * two seconds for a thread. If it dies, its messages are redelivered without costing an attempt. A message that was
+ * held by a dying member twice is then processed alone, so a poison message is dead-lettered and its neighbours are
+ * not.
  *
- * <p>Thread-safe.
+ * <p>In the other {@link PushMode modes}, members read their partitions by offset. The offset of the first unfinished
+ * message is committed every second, and before a partition moves, after waiting a few seconds for running listeners.
+ * Messages after that offset are redelivered after a crash.
+ *
+ * <p>Those modes have no dead letter queue: the consumer retries a failed message itself, and skips it after
+ * {@link PushConsumerOptions#attempts()}. A failing message blocks its message group and the commits, and at most
+ * {@link PushConsumerOptions#maxPendingMessages()} per partition are read from it onwards. While a listener exceeds
+ * {@link PushConsumerOptions#maxProcessing()}, an exclusive or queue-bound member leaves the group, and others get its
+ * partitions.
  */
 public interface PushConsumer extends AutoCloseable {
 
     /**
-     * Registers the subscription and begins to consume. May be called once. Whatever is sent after it has returned is
-     * delivered; to that end it waits up to 10 s for partitions that have no leader. A topic that does not exist yet is
-     * consumed once it does, if the cluster creates topics automatically or {@link ClientOptions#waitForTopics()} is set.
+     * Registers the subscriptions and starts consuming. It may be called once. Every message sent after it returns is
+     * delivered; to ensure that, it waits up to 10 s for partitions without a leader. A missing topic is consumed once
+     * it exists, if the cluster creates topics automatically or {@link ClientOptions#waitForTopics()} is set.
      *
      * <p>The client's threads are daemons: a program ends when its {@code main} returns, even with a consumer running.
      *
-     * @throws RaftMqException SUBSCRIPTION_CONFLICT if the group's members have other subscriptions; UNKNOWN_TOPIC for a
-     *     topic that is not waited for; or what kept the cluster from answering
+     * @throws RaftMqException SUBSCRIPTION_CONFLICT if other members have different subscriptions; UNKNOWN_TOPIC for a
+     *     missing topic that is not waited for; or a failure to reach the cluster
      */
     void start();
 
-    /** Counts since the start, for tests and metrics. */
+    /** Returns the counters since the consumer started. */
     Stats stats();
 
     /**
-     * Whether members with a higher revision of the subscriptions have come: this one takes no more messages, finishes what
-     * it has, and may be closed.
+     * Returns whether a member with a higher subscription revision has joined. If so, this consumer receives no more
+     * messages, finishes those it has, and can be closed.
      */
     boolean isSuperseded();
 
     /**
-     * Takes no more messages, hands back at once those that no listener has begun, waits up to {@link
-     * PushConsumerOptions#closeTimeout()} for running listeners, acks what they did and leaves the group. Called by a
-     * listener, it waits for nothing: all that is done once the listener has returned.
+     * Stops receiving, returns the messages that no listener has started, waits up to
+     * {@link PushConsumerOptions#closeTimeout()} for running listeners, acknowledges their results and leaves the
+     * group. If a listener calls it, it returns at once and closing completes after that listener returns.
      */
     @Override
     void close();
 
     /**
-     * What a push consumer has done so far.
+     * A push consumer's counters.
      *
-     * @param received deliveries taken in
-     * @param succeeded listener calls that ended with SUCCESS
-     * @param failed listener calls that ended with RETRY or an exception
-     * @param acked acks that the cluster has committed; in groups that are not shared, messages done below a committed offset
-     * @param lateAcks acks that came after the message had gone to somebody else, or listeners that ended after it was
-     *     given up; they changed nothing
+     * @param received deliveries received
+     * @param succeeded listener calls that returned SUCCESS
+     * @param failed listener calls that returned RETRY or threw
+     * @param acked acknowledgements that the cluster has committed; in groups that are not shared, finished messages
+     *     below a committed offset
+     * @param lateAcks acknowledgements that had no effect, because the message had gone to another member or its
+     *     listener had timed out
      * @param renewals leases renewed while a listener ran
-     * @param overdue messages given up since their listener had not returned within {@link
-     *     PushConsumerOptions#maxProcessing()}
-     * @param passedOver messages that failed at their last attempt and were passed over; in shared groups the dead letter
-     *     queue has them, and this stays 0
-     * @param pending messages taken in whose listener has not begun
+     * @param overdue messages whose listener did not return within {@link PushConsumerOptions#maxProcessing()}
+     * @param passedOver messages skipped after their last attempt; always 0 in shared groups, which dead-letter them
+     * @param pending messages received whose listener has not started
      */
     record Stats(
             long received,

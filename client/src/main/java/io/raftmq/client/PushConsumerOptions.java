@@ -8,45 +8,42 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a push consumer consumes. Immutable.
+ * Options for a {@link PushConsumer}. Immutable.
  *
  * @param group the consumer group
- * @param subscriptions topic to filter; {@code *} = every message
- * @param mode how the group's members share its messages; default shared. What is said below of leases is of that mode
- * @param member the stable id of a broadcast group's member, under which its offsets are kept (at most 255 bytes; forgotten
- *     after a week without a commit); must be null in the other modes, in which an id is made up
- * @param threads that run the listener; default 20
- * @param lease how long a message is this consumer's before it is renewed or given to another, 1 s to 12 h; default
- *     null: a minute, or the group's {@link GroupSettings#consumeTimeout()} if that is shorter. It bounds how soon others get
- *     what a dead consumer held
- * @param startFrom default latest
- * @param maxPendingMessages taken in and not yet handed to the listener, per partition, at most; default 1,000. A member
- *     of a shared group takes only what its listeners will begin within about a second, by their measured pace
- * @param maxPendingBytes the same in uncompressed bytes, which one batch may exceed; default 100 MiB
- * @param retryDelays how long a message rests after its first, second, ... failed delivery, whatever the group's policy
- *     says; the last one repeats; default none: {@link GroupSettings#retry()} says, and in modes other than shared {@link
- *     RetryPolicy#rocketMqLadder()}
- * @param attempts how often a message is tried, 1 to 1,000,000; default 16. In shared groups the group's own setting counts;
- *     in the others the consumer itself tries again, and passes over the message after the last attempt (which is logged and
- *     counted), or goes on for ever with 1,000,000
- * @param ackDelay how long acks gather before they are sent; default 5 ms; that of a message group's message, for which
- *     the next one waits, is sent at once
- * @param orderly whether each partition is consumed one message at a time, in order, by one member at a time, as if all
- *     its messages were of one message group; all members of the group must agree. Default false: order is kept within
- *     each message group, and all others are consumed concurrently
- * @param messageGroupRun messages of one message group that are leased to this consumer at once, to be consumed one
- *     after the other, 1 to 1,000; default 16. The more, the fewer round trips for a group with many messages
- * @param batchSize the most messages that a batch listener is called with, 1 to 1,000; default 32. Of no meaning for other
- *     listeners
- * @param batchWait how long the first message of such a batch waits for more, at most 10 s; default zero: what arrived
- *     together is handed over at once
- * @param revision the application's own number of its subscriptions; default 0. Members of one group subscribe alike; to
- *     change that while they run, give the new subscriptions a higher revision: those with lower ones receive nothing more,
- *     finish what they have, and say so by {@link PushConsumer#isSuperseded}
- * @param maxProcessing how long a listener may take for a call, 1 s to 7 days; default 15 min. After that its messages are
- *     given up as failed: they come again, at another member or on another thread, while the listener may still be at them.
- *     Stats count it, and a line is logged
- * @param interceptors called around the listener; default none
+ * @param subscriptions the filter for each topic, where {@code *} matches every message
+ * @param mode how the members divide the messages; default shared, the only mode that uses leases
+ * @param member the stable id under which a broadcast member's offsets are stored, 1 to 255 printable ASCII characters.
+ *     The offsets expire after 7 days without a commit. It must be null in other modes, which generate an id
+ * @param threads the number of listener threads, 1 to 10,000; default 20
+ * @param lease how long a lease lasts between renewals, 1 s to 12 h; default null, for one minute or the group's
+ *     {@link GroupSettings#consumeTimeout()} if that is shorter. It limits how long a dead consumer's messages stay
+ *     invisible
+ * @param startFrom where a new group starts; default latest
+ * @param maxPendingMessages the limit per partition on received messages that wait for a listener; default 1,000. A
+ *     member of a shared group also takes only what its listeners will start within about a second at their measured
+ *     rate
+ * @param maxPendingBytes the same limit in uncompressed bytes, which one batch may exceed; default 100 MiB
+ * @param retryDelays the backoff after each failed attempt, 0 to 12 h each, overriding the group's policy; the last
+ *     delay repeats. By default it is empty: shared groups use {@link GroupSettings#retry()}, and other modes
+ *     {@link RetryPolicy#rocketMqLadder()}
+ * @param attempts the number of attempts in modes other than shared, 1 to 1,000,000, where 1,000,000 means forever;
+ *     default 16. After the last one the message is skipped, logged and counted. Shared groups use
+ *     {@link GroupSettings#maxAttempts()} instead
+ * @param ackDelay how long acknowledgements are batched, 1 ms to 10 s; default 5 ms. One that the next message of a
+ *     message group waits for is sent at once
+ * @param orderly whether each partition is consumed in order, one message and one member at a time, like a single
+ *     message group. All members must agree. The default, false, preserves order only within message groups
+ * @param messageGroupRun how many messages of one message group are leased at once and then consumed in sequence, 1 to
+ *     1,000; default 16. Higher values save round trips
+ * @param batchSize the maximum number of messages per call of a batch listener, 1 to 1,000; default 32
+ * @param batchWait how long the first message of a batch waits for more, at most 10 s; default zero
+ * @param revision the application's version number for its subscriptions; default 0. Raise it to change the
+ *     subscriptions of a running group. Members with a lower revision finish their messages, receive no more and report
+ *     {@link PushConsumer#isSuperseded}
+ * @param maxProcessing the time limit for one listener call, 1 s to 7 days; default 15 min. After that its messages
+ *     count as failed and are redelivered, even though the listener may still be running. This is logged and counted
+ * @param interceptors the interceptors, called around the listener; default none
  * @param closeTimeout how long {@link PushConsumer#close} waits for running listeners, 0 to 7 days; default 10 s
  */
 public record PushConsumerOptions(
@@ -74,7 +71,7 @@ public record PushConsumerOptions(
     private static final Duration MESSAGE_GROUP_LEASE = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** With the default close timeout. */
+    /** Creates options with the default close timeout. */
     public PushConsumerOptions(
             String group,
             Map<String, String> subscriptions,
@@ -149,9 +146,9 @@ public record PushConsumerOptions(
     }
 
     /**
-     * How long a message of a message group, or any of an orderly consumer, is leased at a time: 10 s, or the lease if that
-     * is shorter. It is renewed while the message is held. It bounds how long its group waits after this consumer died, or
-     * a broker died whose answer had not arrived.
+     * Returns the lease for messages of a message group, and for all messages of an orderly consumer: 10 s, or
+     * {@link #lease()} if that is shorter. It is renewed while the message is held. It limits how long the message
+     * group stalls after this consumer dies or a broker's response is lost.
      */
     public Duration messageGroupLease() {
         return lease == null || lease.compareTo(MESSAGE_GROUP_LEASE) > 0 ? MESSAGE_GROUP_LEASE : lease;
@@ -161,7 +158,7 @@ public record PushConsumerOptions(
         return new Builder(group);
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link PushConsumerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private final String group;
         private final Map<String, String> subscriptions = new LinkedHashMap<>();
@@ -188,18 +185,18 @@ public record PushConsumerOptions(
             this.group = group;
         }
 
-        /** Adds a topic, every message of it. */
+        /** Subscribes to all messages of a topic. */
         public Builder subscribe(String topic) {
             return subscribe(topic, "*");
         }
 
-        /** Adds a topic with a filter, in the form of {@link Filter#text()}. */
+        /** Subscribes to a topic with a filter in the form of {@link Filter#text()}. */
         public Builder subscribe(String topic, String filter) {
             Checks.subscribe(subscriptions, topic, filter);
             return this;
         }
 
-        /** Adds a topic with a filter. */
+        /** Subscribes to a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
             return subscribe(topic, Checks.notNull(filter, "filter").text());
         }
@@ -209,7 +206,7 @@ public record PushConsumerOptions(
             return this;
         }
 
-        /** Everything for every member; this one's offsets are kept under {@code stableMember}. */
+        /** Selects broadcast mode, and stores this member's offsets under {@code stableMember}. */
         public Builder broadcast(String stableMember) {
             mode = PushMode.BROADCAST;
             member = stableMember;
@@ -291,16 +288,16 @@ public record PushConsumerOptions(
             return this;
         }
 
-        /** Adds an interceptor within those added before. */
+        /** Adds an interceptor, which is nested inside those added earlier. */
         public Builder intercept(ConsumerInterceptor value) {
             interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public PushConsumerOptions build() {
             return new PushConsumerOptions(

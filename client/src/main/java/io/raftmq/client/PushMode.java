@@ -2,15 +2,15 @@ package io.raftmq.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** How the members of a push consumer's group share its messages. A group keeps its mode for its life. */
+/** Determines how the members of a push consumer's group divide its messages. A group's mode cannot be changed. */
 public enum PushMode {
-    /** Any member gets any message, under a lease of its own; the cluster keeps retries and dead letters. */
+    /** Any member can receive any message, under a lease. The cluster manages retries and dead letters. */
     SHARED(null),
-    /** Each partition belongs to one member, assigned by the metadata group; the others have others. */
+    /** The metadata group assigns each partition to one member. */
     QUEUE_BOUND(StreamMode.QUEUE_BOUND),
-    /** One member has all partitions, and the others stand by. */
+    /** One member owns all partitions, and the others stand by. */
     EXCLUSIVE(StreamMode.EXCLUSIVE),
-    /** Every member gets every message, and has offsets of its own, kept by the cluster. */
+    /** Every member receives every message. The cluster stores separate offsets for each member. */
     BROADCAST(StreamMode.BROADCAST);
 
     private final @Nullable StreamMode streamed;
@@ -19,7 +19,7 @@ public enum PushMode {
         this.streamed = streamed;
     }
 
-    /** The mode of stream consumers that are members of the same groups; null if there is none. */
+    /** Returns the equivalent mode of stream consumers, or null for SHARED. */
     public @Nullable StreamMode streamed() {
         return streamed;
     }

@@ -1,29 +1,31 @@
 package io.raftmq.client;
 
 /**
- * What each node lets through a second. A burst of a second's worth is let through at once; what comes above that is
- * refused with the time to wait, which producers and consumers honour by themselves.
+ * A cluster-wide rate limit, of which each node enforces its share. A burst of one second's quota passes at once.
+ * Further requests are refused with a time to wait, which producers and consumers observe automatically. A rate of 0
+ * means no limit.
  *
  * @param kind what is limited
- * @param name of the topic, the consumer group or the client ({@link ClientOptions#clientId()}); {@link #EACH} is for each
- *     one of the kind that has no quota of its own, each by itself
- * @param sendMessages messages a second; 0 = without limit, as for the others. A group has no limits of sending
- * @param sendBytes bytes of batches a second, as they go over the wire
- * @param receiveMessages messages a second
- * @param receiveBytes bytes of batches a second
+ * @param name the topic, consumer group or {@link ClientOptions#clientId()}; or {@link #EACH}
+ * @param sendMessages messages sent per second; a group has no send limits
+ * @param sendBytes bytes sent per second, counted as batches on the wire
+ * @param receiveMessages messages received per second
+ * @param receiveBytes bytes of batches received per second
  */
 public record Quota(
         Kind kind, String name, long sendMessages, long sendBytes, long receiveMessages, long receiveBytes) {
-    /** The name of the quota for each one that has none of its own. */
+    /**
+     * The name of the default quota, which applies separately to each topic, group or client that has none of its own.
+     */
     public static final String EACH = "*";
 
     /** What a quota limits. */
     public enum Kind {
-        /** All sends to a topic, and all deliveries from it. */
+        /** All sends to a topic and all deliveries from it. */
         TOPIC,
         /** All deliveries to a consumer group. */
         GROUP,
-        /** All sends and deliveries of one client, by its client id. */
+        /** All sends and deliveries of one client id. */
         CLIENT
     }
 

@@ -4,27 +4,27 @@ import java.util.ServiceLoader;
 import java.util.Set;
 
 /**
- * A connection to one cluster, from which producers, consumers and the admin interface are made. They share its
- * connections (one per broker), threads and routes. One client per process and cluster is enough.
+ * A connection to one cluster, which creates producers, consumers and the {@link Admin} interface. They share its
+ * connections (one per broker), threads and routes, so one client per process and cluster is enough.
  *
- * <p>Thread-safe. Everything made by a client ends with it.
+ * <p>Thread-safe. Closing the client closes everything it created.
  */
 public interface RaftMqClient extends AutoCloseable {
 
     /**
-     * A client of the cluster behind the given nodes. Nothing is dialled yet; the first use does it.
+     * Creates a client with the default options. It connects on first use.
      *
-     * @param bootstrap {@code host:port,...}: any nodes of the cluster; more than one, so that one may be down
-     * @throws IllegalArgumentException if it cannot be parsed
+     * @param bootstrap comma-separated {@code host:port} addresses of any nodes; list several, so that one may be down
+     * @throws IllegalArgumentException if the addresses cannot be parsed
      */
     static RaftMqClient connect(String bootstrap) {
         return connect(ClientOptions.builder(bootstrap).build());
     }
 
     /**
-     * A client with the given options. Nothing is dialled yet; the first use does it.
+     * Creates a client with the given options. It connects on first use.
      *
-     * @throws IllegalArgumentException naming the file for TLS that cannot be used
+     * @throws IllegalArgumentException if a TLS file cannot be used; the message names the file
      */
     static RaftMqClient connect(ClientOptions options) {
         return ServiceLoader.load(ClientProvider.class, ClientProvider.class.getClassLoader())
@@ -34,92 +34,97 @@ public interface RaftMqClient extends AutoCloseable {
                 .connect(options);
     }
 
-    /** A new producer with the default options. Keep it and share it: each one holds memory and a producer id until it is closed. */
+    /**
+     * Creates a producer with the default options. Keep and share it: each producer holds memory and a producer id
+     * until it is closed.
+     */
     default Producer producer() {
         return producer(ProducerOptions.defaults());
     }
 
-    /** A producer. */
+    /** Creates a producer with the given options. */
     Producer producer(ProducerOptions options);
 
     /**
-     * A consumer that calls a listener; it does nothing until it is started.
+     * Creates a consumer that calls a listener for each message, once {@link PushConsumer#start} is called.
      *
-     * @param listener called on several threads at once
+     * @param listener the listener, which is called concurrently by several threads
      */
     PushConsumer pushConsumer(PushConsumerOptions options, MessageListener listener);
 
     /**
-     * A consumer that calls a listener with several messages at a time; it does nothing until it is started.
+     * Creates a consumer that calls a listener with batches of messages, once {@link PushConsumer#start} is called.
      *
-     * @param listener called on several threads at once
+     * @param listener the listener, which is called concurrently by several threads
      */
     PushConsumer pushBatchConsumer(PushConsumerOptions options, BatchMessageListener listener);
 
-    /** A consumer that receives and acknowledges messages one by one. */
+    /** Creates a consumer with which the application receives and acknowledges individual messages. */
     SimpleConsumer simpleConsumer(SimpleConsumerOptions options);
 
-    /** A consumer that reads partitions by offset. */
+    /** Creates a consumer that reads explicitly assigned partitions by offset. */
     PullConsumer pullConsumer(PullConsumerOptions options);
 
-    /** A consumer that reads the partitions which the cluster assigns to it. */
+    /** Creates a consumer that reads the partitions that the cluster assigns to it. */
     default StreamConsumer streamConsumer(StreamConsumerOptions options) {
         return streamConsumer(options, AssignmentListener.NONE);
     }
 
     /**
-     * A consumer that reads the partitions which the cluster assigns to it.
+     * Creates a consumer that reads the partitions that the cluster assigns to it.
      *
-     * @param listener told what it owns
+     * @param listener receives changes of the assignment
      */
     StreamConsumer streamConsumer(StreamConsumerOptions options, AssignmentListener listener);
 
     /**
-     * A producer of transactions. It answers for its group's transactions from the start.
+     * Creates a transaction producer, which immediately starts answering its group's transaction checks.
      *
-     * @param checker finds out what became of a transaction that nobody decided
-     * @throws RaftMqException UNKNOWN_TOPIC; or if the cluster does not answer
+     * @param checker determines the outcome of undecided transactions
+     * @throws RaftMqException UNKNOWN_TOPIC, or a failure to reach the cluster
      */
     TransactionProducer transactionProducer(TransactionProducerOptions options, TransactionChecker checker);
 
-    /** Claims on keys: who processes what, and what was processed. */
+    /** Returns the interface for claims, which make processing idempotent. */
     Claims claims();
 
-    /** A requester with the default options. */
+    /** Creates a requester with the default options. */
     default Requester requester() {
         return requester(RequesterOptions.defaults());
     }
 
     /**
-     * A requester; makes the reply topic if it is not there.
+     * Creates a requester, and the reply topic if it does not exist.
      *
-     * @throws RaftMqException if the cluster does not answer
+     * @throws RaftMqException if the cluster cannot be reached
      */
     Requester requester(RequesterOptions options);
 
-    /** A replier with a producer of the default options. */
+    /** Creates a replier with the default producer options. */
     default Replier replier() {
         return replier(ProducerOptions.defaults());
     }
 
     /**
-     * A replier that sends with these options and creates no topics. If the client has credentials, it replies only to {@value
-     * RequesterOptions#DEFAULT_REPLY_TOPIC} and the topics in the system property {@code raftmq.reply.topics} (separated by
-     * commas); without credentials also to any other topic that a {@link Requester} chose.
+     * Creates a replier that sends with the given producer options and never creates topics. If the client has
+     * credentials, it replies only to {@value RequesterOptions#DEFAULT_REPLY_TOPIC} and the topics in the
+     * comma-separated system property {@code raftmq.reply.topics}. Without credentials, it also replies to any other
+     * topic that a {@link Requester} chose.
      */
     Replier replier(ProducerOptions options);
 
-    /** A replier that replies only to the given topics. */
+    /** Creates a replier that replies only to the given topics. */
     default Replier replier(ProducerOptions options, Set<String> replyTopics) {
         throw new UnsupportedOperationException("this client cannot restrict a replier's topics");
     }
 
-    /** The cluster's administration. */
+    /** Returns the administration interface. */
     Admin admin();
 
     /**
-     * Closes everything made by this client: consumers first, so that running listeners can still send, then requesters,
-     * repliers and transaction producers, then producers, and last its connections and threads. Further calls do nothing.
+     * Closes everything that this client created. Consumers close first, so that running listeners can still send.
+     * Requesters, repliers and transaction producers follow, then producers, and finally the connections and threads.
+     * Further calls do nothing.
      */
     @Override
     void close();

@@ -1,8 +1,8 @@
 package io.raftmq.client;
 
 /**
- * An operation failed. The client has already retried what could be retried, so {@link #retryable()} tells whether
- * trying again later has a chance, and {@link #outcomeUnknown()} whether it may have taken effect all the same.
+ * Thrown when an operation fails after the client has retried what it safely can. {@link #retryable()} tells whether a
+ * later attempt may succeed, and {@link #outcomeUnknown()} whether the operation may have taken effect anyway.
  */
 public final class RaftMqException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -26,17 +26,20 @@ public final class RaftMqException extends RuntimeException {
         this.outcomeUnknown = outcomeUnknown;
     }
 
-    /** What went wrong. */
+    /** Returns the reason for the failure. */
     public FailureCode code() {
         return code;
     }
 
-    /** Whether the same operation may succeed later. */
+    /** Returns whether the same operation may succeed later. */
     public boolean retryable() {
         return retryable;
     }
 
-    /** Whether it may have taken effect: after true, a send that is sent anew can be stored twice. */
+    /**
+     * Returns whether the operation may have taken effect. If so, sending the message again can store it twice, unless
+     * it has a dedupe key.
+     */
     public boolean outcomeUnknown() {
         return outcomeUnknown;
     }

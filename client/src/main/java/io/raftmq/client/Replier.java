@@ -3,34 +3,34 @@ package io.raftmq.client;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replies to requests that a consumer received. Requests come at least once, as all messages do, so one may be replied to
- * twice; the requester takes the first reply. Thread-safe; share one.
+ * Sends replies to requests that a consumer received. Requests are delivered at least once, so one may be answered
+ * twice; the requester uses the first reply. It is thread-safe, so share one instance.
  */
 public interface Replier extends AutoCloseable {
 
-    /** Makes the reply to a request; what it throws makes the request come again later. */
+    /** Computes the body of the reply to a request. If it throws, the request is redelivered later. */
     @FunctionalInterface
     interface Answering {
         byte[] answer(MessageView request) throws Exception;
     }
 
-    /** Whether the message is a request: it has a valid reply address, in a topic that this replier allows. */
+    /** Returns whether a message is a request: it has a valid reply address in a topic that this replier allows. */
     boolean isRequest(MessageView message);
 
     /**
-     * Sends a reply and waits until it is stored. Whether the requester still waits for it is not known here.
+     * Sends a reply and waits until it is stored. The requester may have stopped waiting by then.
      *
      * @throws IllegalArgumentException if the message is not a request
      * @throws RaftMqException if the reply could not be stored
      */
     SendReceipt reply(MessageView request, byte[] body);
 
-    /** As {@link #reply}, without waiting. */
+    /** Like {@link #reply}, but returns a future instead of waiting. */
     CompletableFuture<SendReceipt> replyAsync(MessageView request, byte[] body);
 
     /**
-     * A listener that replies to each request, and then has done with it. Messages that are no requests are answered too,
-     * to nobody.
+     * Returns a listener that replies to each request and then acknowledges it. Other messages are also passed to
+     * {@code answering}, but the result is discarded.
      */
     MessageListener listener(Answering answering);
 

@@ -4,44 +4,44 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests and waits for their replies. A request is a message like any other: it is stored, is consumed by some
- * member of a consumer group, under a lease, and outlives changes of leader. Its reply comes back as a message of the reply
- * topic ({@link RequesterOptions#replyTopic()}), which all requesters share and which is made by the first of them; so a
- * change of its leader loses no reply either. Who consumes the request replies with a {@link Replier}.
+ * Sends requests and waits for their replies. It is thread-safe, so share one instance.
  *
- * <p>A request that nobody has taken before its timeout is not delivered any more: its {@link Message#timeToLive} is the
- * timeout, unless it has one of its own. A reply that comes after the request's timeout, or for the second time, is dropped and counted. Thread-safe; share
- * one.
+ * <p>A request is an ordinary message, which a consumer receives and answers with a {@link Replier}. The reply is a
+ * message in the {@link RequesterOptions#replyTopic()}, which all requesters share and the first one creates. Both
+ * survive a failover.
+ *
+ * <p>A request that is not received before its timeout expires, because the timeout is its default
+ * {@link Message#timeToLive}. Late and duplicate replies are dropped and counted.
  */
 public interface Requester extends AutoCloseable {
 
     /**
-     * Sends and waits for the reply.
+     * Sends a request and waits for the reply.
      *
-     * @param timeout from now to the reply, the sending included; 1 ms to 1 h
-     * @throws RaftMqException TIMED_OUT if no reply came in time: the request may have been consumed all the same; BUSY if
-     *     {@link RequesterOptions#maxPending()} wait already; or what kept the request from being stored
+     * @param timeout the time limit for sending and receiving the reply, 1 ms to 1 h
+     * @throws RaftMqException TIMED_OUT if no reply arrived in time, though the request may have been processed; BUSY
+     *     if {@link RequesterOptions#maxPending()} requests are already waiting; or the failure of the send
      */
     MessageView request(Message message, Duration timeout);
 
-    /** Sends without waiting; completes, on a callback thread, as {@link #request} returns. */
+    /** Like {@link #request}, but returns a future, which completes on a callback thread. */
     CompletableFuture<MessageView> requestAsync(Message message, Duration timeout);
 
-    /** Counts since the start. */
+    /** Returns the counters since the requester was created. */
     Stats stats();
 
-    /** Fails what waits with CLOSED. */
+    /** Closes the requester, and fails its pending requests with CLOSED. */
     @Override
     void close();
 
     /**
-     * What a requester has done so far.
+     * A requester's counters.
      *
-     * @param requests sent
-     * @param replies that reached who asked
-     * @param timedOut requests whose time was over first
-     * @param lateReplies dropped: they came after that, or were repeated
-     * @param pending requests that wait now
+     * @param requests requests sent
+     * @param replies replies delivered to the caller
+     * @param timedOut requests that timed out
+     * @param lateReplies replies dropped because they were late or duplicates
+     * @param pending requests that are waiting now
      */
     record Stats(long requests, long replies, long timedOut, long lateReplies, int pending) {}
 }

@@ -3,20 +3,20 @@ package io.raftmq.client;
 import java.time.Duration;
 
 /**
- * How a requester sends and is replied to. Immutable.
+ * Options for a {@link Requester}. Immutable.
  *
- * @param replyTopic where replies come back; made by the first requester if it is not there; default
- *     {@value #DEFAULT_REPLY_TOPIC}. A requester reads one of its partitions, so more partitions mean that it reads less of
- *     what is meant for others
- * @param replyPartitions of the reply topic, if this requester makes it, 1 to 1,000; default 8
- * @param replyRetention of the reply topic, if this requester makes it, at least 1 min; default 1 h. A requester that is cut
- *     off for longer misses replies, and its requests time out
- * @param maxPending requests that wait for a reply; more are refused with BUSY; default 10,000
- * @param sending how requests are sent
+ * @param replyTopic the topic for replies, which the first requester creates; default {@value #DEFAULT_REPLY_TOPIC}. A
+ *     requester reads one whole partition, so more partitions mean fewer replies for others to skip
+ * @param replyPartitions the reply topic's partition count if this requester creates it, 1 to 1,000; default 8
+ * @param replyRetention the reply topic's retention if this requester creates it, 1 min to 365 days; default 1 h. A
+ *     requester that is disconnected for longer misses replies, and its requests time out
+ * @param maxPending the limit on requests that wait for a reply, 1 to 1,000,000; default 10,000. Further requests fail
+ *     with BUSY
+ * @param sending the options of the producer that sends the requests
  */
 public record RequesterOptions(
         String replyTopic, int replyPartitions, Duration replyRetention, int maxPending, ProducerOptions sending) {
-    /** The reply topic unless another is chosen. */
+    /** The default reply topic. */
     public static final String DEFAULT_REPLY_TOPIC = "%REPLIES";
 
     private static final RequesterOptions DEFAULTS = builder().build();
@@ -37,7 +37,7 @@ public record RequesterOptions(
         return new Builder();
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link RequesterOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private String replyTopic = DEFAULT_REPLY_TOPIC;
         private int replyPartitions = 8;
@@ -73,9 +73,9 @@ public record RequesterOptions(
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public RequesterOptions build() {
             return new RequesterOptions(replyTopic, replyPartitions, replyRetention, maxPending, sending);

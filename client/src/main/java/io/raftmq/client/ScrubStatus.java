@@ -3,12 +3,12 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * What a requested scrub of a node has done so far; see {@link Admin#startScrub}.
+ * The progress of a scrub that {@link Admin#startScrub} started.
  *
- * @param finished whether the pass has ended; if it ended early, a finding says so
- * @param entriesRepaired log entries that the node fetched from other replicas while the pass ran
- * @param unrepaired how many findings were not repaired, also those that are not listed
- * @param findings the first hundred
+ * @param finished whether the scrub has ended; if it ended early, a finding says so
+ * @param entriesRepaired the number of log entries that the node fetched from other replicas during the scrub
+ * @param unrepaired the number of unrepaired findings, including those that are not listed
+ * @param findings the first 100 findings
  */
 public record ScrubStatus(
         int nodeId, boolean finished, long bytesRead, long entriesRepaired, long unrepaired, List<Finding> findings) {
@@ -16,6 +16,6 @@ public record ScrubStatus(
         findings = List.copyOf(findings);
     }
 
-    /** One piece of corruption, and what was done or is to be done about it. */
+    /** A case of corruption, with the action that was taken or is needed. */
     public record Finding(String description, boolean repaired) {}
 }

@@ -3,10 +3,11 @@ package io.raftmq.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one message of {@link Producer#sendEach} ended; exactly one of the two is there.
+ * The outcome of one message of {@link Producer#sendEach}. Exactly one component is non-null.
  *
- * @param receipt it is stored
- * @param failure it is not, or nobody knows: {@link RaftMqException#outcomeUnknown()}
+ * @param receipt the receipt if the message was stored
+ * @param failure the failure otherwise; the message may still be stored if {@link RaftMqException#outcomeUnknown()} is
+ *     true
  */
 public record SendResult(
         @Nullable SendReceipt receipt, @Nullable RaftMqException failure) {

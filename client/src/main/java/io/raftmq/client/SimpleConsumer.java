@@ -5,78 +5,89 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Receives messages under leases and leaves the rest to its caller: ack in time, or the message comes again. Shares its
- * group's messages with every other member, push consumers too. The subscription is registered by the first call;
- * whatever is sent after that has returned is delivered. Missing topics are treated as by {@link PushConsumer#start}.
- * Thread-safe.
+ * Receives messages under leases. The caller must acknowledge each one in time, or it is redelivered. The consumer
+ * shares its group's messages with all other members, including push consumers. Thread-safe.
+ *
+ * <p>The first call registers the subscriptions, and every message sent after it returns is delivered. Missing topics
+ * are handled as in {@link PushConsumer#start}.
  */
 public interface SimpleConsumer extends AutoCloseable {
 
     /**
-     * Up to {@code max} messages, each this consumer's for {@code invisible}. They are all of one partition. A receive that waits hears of a
-     * message in any of them as soon as it is on offer; of one that several members wait for, up to 200 ms later if it got none of the last few.
+     * Leases up to {@code max} messages, all from one partition. A waiting call notices a message in any partition as
+     * soon as it is visible. If several members wait for a partition, one that got none of its recent messages may
+     * notice up to 200 ms later.
      *
-     * <p>A message that is not acked within {@code invisible} has failed an attempt. It comes again after that time <b>plus</b> the
-     * group's retry delay (by default 10 s the first time, then 30 s and more), unless {@link
-     * SimpleConsumerOptions#retryDelayAfterTimeout()} is false.
+     * <p>A message that is not acknowledged within {@code invisible} has failed an attempt. It is redelivered after
+     * that time <b>plus</b> the group's retry backoff (by default 10 s, then 30 s and more), unless
+     * {@link SimpleConsumerOptions#retryDelayAfterTimeout()} is false.
      *
-     * <p>There may be fewer than {@code max} though more are waiting: one call returns at most 16 MiB, uncompressed, or one batch.
-     * An interrupted call throws INTERRUPTED and keeps no message leased.
+     * <p>A call returns at most 16 MiB uncompressed, or one batch, so it may return fewer than {@code max} messages
+     * while more are available. An interrupted call fails with INTERRUPTED and leaves no message leased.
      *
-     * @param max 1 to 1,000
-     * @param invisible 1 s to 12 h
-     * @param wait how long to wait for the first message; then the list is empty
+     * @param max the maximum number of messages, 1 to 1,000
+     * @param invisible the lease duration, 1 s to 12 h
+     * @param wait how long to wait for the first message before returning an empty list
      */
     List<MessageView> receive(int max, Duration invisible, Duration wait);
 
-    /** {@link #receive} without waiting for it. If the future is cancelled or timed out, the receive ends and keeps nothing. */
+    /**
+     * Like {@link #receive}, but returns a future. Cancelling it or timing it out ends the receive and leaves no
+     * message leased.
+     */
     CompletableFuture<List<MessageView>> receiveAsync(int max, Duration invisible, Duration wait);
 
     /**
-     * The message is done with. Returns once that is committed; also if its lease ran out and it was meanwhile
-     * acknowledged, or ended as a dead letter, by somebody else: then nothing was left to do.
+     * Acknowledges a message and waits until that is committed. The call also succeeds if the lease expired and the
+     * message has since been acknowledged by another member or dead-lettered.
      *
-     * @throws RaftMqException LEASE_EXPIRED if it is another's now, or waits for its next attempt; nothing was changed
+     * @throws RaftMqException LEASE_EXPIRED if another member has the message or it is waiting for a retry; the call
+     *     then has no effect
      */
     void ack(MessageView message);
 
-    /** {@link #ack} without waiting for it. */
+    /** Like {@link #ack(MessageView)}, but returns a future instead of waiting. */
     CompletableFuture<Void> ackAsync(MessageView message);
 
-    /** Acks many, in as few requests as possible; all are tried, the first failure is thrown. */
+    /**
+     * Acknowledges several messages in as few requests as possible. All are attempted, and the first failure is thrown.
+     */
     void ack(List<MessageView> messages);
 
     /**
-     * Renews the lease: the message is this consumer's for {@code invisible} from now.
+     * Renews a message's lease, so that it lasts for {@code invisible} from now.
      *
-     * @return the message under its new lease, with which it is to be acked
-     * @throws RaftMqException LEASE_EXPIRED if it belongs to somebody else now
+     * @return the message with its new lease, which must be used to acknowledge it
+     * @throws RaftMqException LEASE_EXPIRED if another member has the message
      */
     MessageView changeInvisible(MessageView message, Duration invisible);
 
-    /** {@link #changeInvisible} without waiting for it. */
+    /** Like {@link #changeInvisible}, but returns a future instead of waiting. */
     CompletableFuture<MessageView> changeInvisibleAsync(MessageView message, Duration invisible);
 
     /**
-     * Gives the message back as failed: it comes again after {@code delay}, its attempt counted up; after its last
-     * attempt it goes to the group's dead letter queue.
+     * Fails this attempt. The message is redelivered after {@code delay}, or dead-lettered if this was its last
+     * attempt.
      *
-     * @throws RaftMqException LEASE_EXPIRED if it belongs to somebody else now
+     * @throws RaftMqException LEASE_EXPIRED if another member has the message
      */
     void retry(MessageView message, Duration delay);
 
-    /** Gives the message back as failed; it comes again when the group's retry policy says. Throws as the other. */
+    /** Like {@link #retry(MessageView, Duration)}, with the delay from the group's retry policy. */
     void retry(MessageView message);
 
     /**
-     * Sends the message to the group's dead letter queue: no attempt will ever succeed.
+     * Moves a message to the group's dead letter queue without further attempts.
      *
-     * @param note what is wrong with it, for a person; at most 1 KiB
-     * @throws RaftMqException LEASE_EXPIRED if it belongs to somebody else now
+     * @param note a description of the problem for operators, at most 1 KiB
+     * @throws RaftMqException LEASE_EXPIRED if another member has the message
      */
     void reject(MessageView message, String note);
 
-    /** Ends waiting receives with no messages, and leaves the group. Leases of received messages run out by themselves. */
+    /**
+     * Ends waiting receives with an empty result and leaves the group. The leases of received messages are left to
+     * expire.
+     */
     @Override
     void close();
 }

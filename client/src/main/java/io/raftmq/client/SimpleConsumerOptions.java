@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a simple consumer consumes. Immutable.
+ * Options for a {@link SimpleConsumer}. Immutable.
  *
  * @param group the consumer group
- * @param subscriptions topic to filter; {@code *} = every message
- * @param startFrom default latest
- * @param revision the application's own number of its subscriptions; default 0. Members of one group subscribe alike; to
- *     change that while they run, give the new subscriptions a higher revision: those with lower ones receive nothing more,
- *     finish what they have, and fail with STALE_SUBSCRIPTION
- * @param interceptors see each message; default none
- * @param retryDelayAfterTimeout whether a message whose invisible time ends without an ack then waits for the group's retry
- *     delay, like any failed attempt; default true. False gives RocketMQ's meaning: it is visible as soon as that time ends. It
- *     costs an attempt either way. Brokers older than this option always add the delay
+ * @param subscriptions the filter for each topic, where {@code *} matches every message
+ * @param startFrom where a new group starts; default latest
+ * @param revision the application's version number for its subscriptions; default 0. Raise it to change the
+ *     subscriptions of a running group. Members with a lower revision can finish their messages, but their receives
+ *     fail with STALE_SUBSCRIPTION
+ * @param interceptors the interceptors, which see each message; default none
+ * @param retryDelayAfterTimeout whether a message whose lease expires also waits for the group's retry backoff; default
+ *     true. With false it is visible as soon as the lease expires, as in RocketMQ. It costs an attempt either way.
+ *     Brokers that predate this option always add the backoff
  */
 public record SimpleConsumerOptions(
         String group,
@@ -27,7 +27,7 @@ public record SimpleConsumerOptions(
         List<ConsumerInterceptor> interceptors,
         boolean retryDelayAfterTimeout) {
 
-    /** With the retry delay after a timeout. */
+    /** Creates options with {@code retryDelayAfterTimeout} set to true. */
     public SimpleConsumerOptions(
             String group,
             Map<String, String> subscriptions,
@@ -51,7 +51,7 @@ public record SimpleConsumerOptions(
         return new Builder(group);
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link SimpleConsumerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private final String group;
         private final Map<String, String> subscriptions = new LinkedHashMap<>();
@@ -64,18 +64,18 @@ public record SimpleConsumerOptions(
             this.group = group;
         }
 
-        /** Adds a topic, every message of it. */
+        /** Subscribes to all messages of a topic. */
         public Builder subscribe(String topic) {
             return subscribe(topic, "*");
         }
 
-        /** Adds a topic with a filter, in the form of {@link Filter#text()}. */
+        /** Subscribes to a topic with a filter in the form of {@link Filter#text()}. */
         public Builder subscribe(String topic, String filter) {
             Checks.subscribe(subscriptions, topic, filter);
             return this;
         }
 
-        /** Adds a topic with a filter. */
+        /** Subscribes to a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
             return subscribe(topic, Checks.notNull(filter, "filter").text());
         }
@@ -95,16 +95,16 @@ public record SimpleConsumerOptions(
             return this;
         }
 
-        /** Adds an interceptor within those added before. */
+        /** Adds an interceptor, which is nested inside those added earlier. */
         public Builder intercept(ConsumerInterceptor value) {
             interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public SimpleConsumerOptions build() {
             return new SimpleConsumerOptions(

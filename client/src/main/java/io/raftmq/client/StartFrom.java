@@ -4,13 +4,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a group begins in a partition in which it has never consumed. It has no effect afterwards; see
- * {@link Admin#resetOffset}.
+ * The position at which a group starts in a partition that it has never consumed. It has no effect afterwards; use
+ * {@link Admin#resetOffset} to move a group.
  *
- * @param time the first message stored at or after it; null unless the kind is TIME
+ * @param time the group starts at the first message stored at or after this time; null unless the kind is TIME
  */
 public record StartFrom(Kind kind, @Nullable Instant time) {
-    /** What is meant. */
+    /** The kinds of start position. */
     public enum Kind {
         EARLIEST,
         LATEST,
@@ -24,14 +24,15 @@ public record StartFrom(Kind kind, @Nullable Instant time) {
                 "a time is required when starting from a time and not allowed otherwise");
     }
 
-    /** The oldest retained message. */
+    /** Starts at the oldest retained message. */
     public static StartFrom earliest() {
         return new StartFrom(Kind.EARLIEST, null);
     }
 
     /**
-     * Only what is sent from now on: at least everything sent after {@code start()}, or the first poll or receive, has returned.
-     * Of topics and partitions that are created once the group is subscribed, everything.
+     * Starts at the end. The group receives at least everything sent after {@code start()}, or the first poll or
+     * receive, has returned. Topics and partitions created after the group subscribed are read from their first
+     * message.
      */
     public static StartFrom latest() {
         return new StartFrom(Kind.LATEST, null);

@@ -8,26 +8,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a stream consumer reads. Immutable.
+ * Options for a {@link StreamConsumer}. Immutable.
  *
  * @param group the consumer group
- * @param mode how its members share the partitions; default queue-bound. A group keeps its mode for its life
- * @param subscriptions what it reads: topic to filter, {@code *} = every message; all partitions of each, those added later too
- * @param member the stable id of a broadcast group's member, under which its offsets are kept (1 to 255 printable ASCII characters; forgotten
- *     after a week without a commit); must be null in the other modes, in which an id is made up
- * @param revision the application's own number of its subscriptions; default 0. Members with a higher one replace those
- *     with lower ones, which give up what they own
- * @param startFrom where to begin in a partition in which nothing was ever committed; default latest
- * @param autoCommit how often positions are committed while polling, zero = never; default 5 s
- * @param maxPollInterval how long the application may take between two polls, 1 s to 7 days; default 15 min. After that the
- *     consumer leaves the group, so that others get its partitions, and joins again with the next poll; that is logged. Of no
- *     meaning for broadcast groups, whose members have nothing that others wait for
- * @param maxPollMessages that one poll returns; default 1,000
- * @param fetchBytes that one request asks for at most; default 2 MiB. A consumer of many partitions asks for less: they
- *     share 16 MiB, down to 1 MiB each
- * @param prefetchBytes a partition asks for no more while so much is read ahead and not yet polled, so it holds that and one answer at
- *     most; more than eight partitions share eight times as much; default 4 MiB
- * @param interceptors see each message; default none
+ * @param mode how the members divide the partitions; default queue-bound. A group's mode cannot be changed
+ * @param subscriptions the filter for each topic, where {@code *} matches every message. Partitions that are added
+ *     later are included
+ * @param member the stable id under which a broadcast member's offsets are stored, 1 to 255 printable ASCII characters.
+ *     The offsets expire after 7 days without a commit. It must be null in other modes, which generate an id
+ * @param revision the application's version number for its subscriptions; default 0. When a member with a higher
+ *     revision joins, those with lower ones release their partitions
+ * @param startFrom where to start in a partition without a committed offset; default latest
+ * @param autoCommit the interval of automatic commits during polls, at most 1 h, or zero to disable them; default 5 s
+ * @param maxPollInterval the longest time between polls, 1 s to 7 days; default 15 min. After that the consumer logs it
+ *     and leaves the group until its next poll, so that others get its partitions. It does not apply to broadcast
+ *     groups
+ * @param maxPollMessages the maximum number of messages per poll; default 1,000
+ * @param fetchBytes the maximum size of one fetch, at most 4 MiB; default 2 MiB. With many partitions, fetches shrink
+ *     to share 16 MiB, down to 1 MiB each
+ * @param prefetchBytes the amount of unpolled data at which a partition stops fetching; default 4 MiB. A partition
+ *     holds at most this plus one response, and more than eight partitions share eight times this amount
+ * @param interceptors the interceptors, which see each message; default none
  */
 public record StreamConsumerOptions(
         String group,
@@ -67,7 +68,7 @@ public record StreamConsumerOptions(
         return new Builder(group);
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link StreamConsumerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private final String group;
         private final Map<String, String> subscriptions = new LinkedHashMap<>();
@@ -86,12 +87,12 @@ public record StreamConsumerOptions(
             this.group = group;
         }
 
-        /** Adds a topic, every message of it. */
+        /** Subscribes to all messages of a topic. */
         public Builder subscribe(String topic) {
             return subscribe(topic, Filter.all());
         }
 
-        /** Adds a topic with a filter. */
+        /** Subscribes to a topic with a filter. */
         public Builder subscribe(String topic, Filter filter) {
             Checks.subscribe(
                     subscriptions, topic, Checks.notNull(filter, "filter").text());
@@ -103,7 +104,7 @@ public record StreamConsumerOptions(
             return this;
         }
 
-        /** Everything for every member; this one's offsets are kept under {@code member}. */
+        /** Selects broadcast mode, and stores this member's offsets under {@code stableMember}. */
         public Builder broadcast(String stableMember) {
             mode = StreamMode.BROADCAST;
             member = stableMember;
@@ -145,16 +146,16 @@ public record StreamConsumerOptions(
             return this;
         }
 
-        /** Adds an interceptor within those added before. */
+        /** Adds an interceptor, which is nested inside those added earlier. */
         public Builder intercept(ConsumerInterceptor value) {
             interceptors.add(Checks.notNull(value, "interceptor"));
             return this;
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public StreamConsumerOptions build() {
             return new StreamConsumerOptions(

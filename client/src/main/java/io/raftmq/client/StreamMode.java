@@ -1,11 +1,11 @@
 package io.raftmq.client;
 
-/** How the members of a group share the partitions they stream. */
+/** Determines how the members of a stream consumer's group divide its partitions. */
 public enum StreamMode {
-    /** Each partition belongs to one member, assigned by the metadata group; the others have others. */
+    /** The metadata group assigns each partition to one member. */
     QUEUE_BOUND,
-    /** One member has all partitions, and the others stand by. */
+    /** One member owns all partitions, and the others stand by. */
     EXCLUSIVE,
-    /** Every member reads everything, and has offsets of its own. */
+    /** Every member reads every message and has its own offsets. */
     BROADCAST
 }

@@ -4,11 +4,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * TLS towards the brokers, whose certificates must be for the names or addresses they are called by. Immutable.
+ * TLS settings for connections to brokers. A broker's certificate must cover the name or address that the client
+ * connects to. Immutable.
  *
- * @param authority the certificates (PEM) of who must have signed the brokers'; empty: whoever Java trusts
- * @param certificate this client's own (PEM), for clusters that demand one
- * @param key the certificate's private key (PEM, PKCS #8, not encrypted). Both are read again when they were renewed
+ * @param authority a PEM file with the trusted CA certificates, or empty for Java's trust store
+ * @param certificate the client's own PEM certificate, for clusters that require one
+ * @param key the certificate's private key, as unencrypted PKCS #8 PEM. Certificate and key are reloaded when they are
+ *     renewed
  */
 public record TlsOptions(Optional<Path> authority, Optional<Path> certificate, Optional<Path> key) {
     public TlsOptions {
@@ -16,17 +18,17 @@ public record TlsOptions(Optional<Path> authority, Optional<Path> certificate, O
                 certificate.isPresent() == key.isPresent(), "a TLS certificate and its key must be set together");
     }
 
-    /** Trusts brokers whose certificate was signed by one of the authorities that Java trusts. */
+    /** Returns settings that trust the certificate authorities in Java's trust store. */
     public static TlsOptions trustingTheSystem() {
         return new TlsOptions(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Trusts brokers whose certificate was signed by one of the authorities in the file. */
+    /** Returns settings that trust the certificate authorities in a PEM file. */
     public static TlsOptions trusting(Path authority) {
         return new TlsOptions(Optional.of(authority), Optional.empty(), Optional.empty());
     }
 
-    /** The same, and shows a certificate to brokers that demand one. */
+    /** Returns a copy that presents a client certificate to brokers that require one. */
     public TlsOptions withCertificate(Path ownCertificate, Path itsKey) {
         return new TlsOptions(authority, Optional.of(ownCertificate), Optional.of(itsKey));
     }

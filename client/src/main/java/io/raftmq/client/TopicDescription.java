@@ -3,18 +3,18 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * A topic as the cluster knows it.
+ * Describes a topic.
  *
- * @param uid never used again for another topic, not even one of the same name
- * @param settings none of them null
+ * @param uid the topic's unique number, which is never reused, even for a topic with the same name
+ * @param settings all settings; no component is null
  */
 public record TopicDescription(String name, long uid, List<Partition> partitions, TopicSettings settings) {
     /**
-     * One partition.
+     * Describes a partition.
      *
-     * @param leader node id, -1 while there is none
-     * @param replicas node ids
-     * @param targetReplicas where a move in progress leads; empty if there is none
+     * @param leader the leader's node id, or -1 while there is none
+     * @param replicas the node ids of the replicas
+     * @param targetReplicas the destination of a move in progress, or empty if there is none
      */
     public record Partition(
             int partition, int leader, long leaderTerm, List<Integer> replicas, List<Integer> targetReplicas) {}

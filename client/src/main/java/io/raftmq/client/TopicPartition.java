@@ -1,6 +1,6 @@
 package io.raftmq.client;
 
-/** One partition of a topic. */
+/** Identifies one partition of a topic. */
 public record TopicPartition(String topic, int partition) {
     public TopicPartition {
         Checks.topicOrDeadLetters(topic);

@@ -4,15 +4,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's settings. Null leaves a setting to the cluster when creating, and as it is when altering.
+ * A topic's settings. Null selects the cluster's default when creating a topic, and leaves the setting unchanged when
+ * altering one.
  *
- * @param replicationFactor only when creating; the cluster's default is 3, or the number of nodes if fewer
- * @param retention how long messages are kept; negative: without limit; the cluster's default is 3 days
- * @param retentionBytes how much is kept per partition; -1: without limit, which is the default
- * @param flush the cluster's default is SYNC
- * @param maxMessageBytes the cluster's default is 4 MiB
- * @param dedupeWindow how long the keys of messages that have a {@link Message#dedupeKey} are remembered, 1 s to 7 days; the
- *     cluster's default is 4 h. A longer one is for keys that come from then on
+ * @param replicationFactor the number of replicas, which can be set only at creation; default 3, or the number of nodes
+ *     if that is smaller
+ * @param retention how long messages are kept, or negative for no limit; default 3 days
+ * @param retentionBytes how many bytes are kept per partition; default -1, for no limit
+ * @param flush when a message is acknowledged; default SYNC
+ * @param maxMessageBytes the maximum message size; default 4 MiB
+ * @param dedupeWindow how long a {@link Message#dedupeKey} is remembered, 1 s to 7 days; default 4 h. An increase
+ *     applies only to new keys
  */
 public record TopicSettings(
         @Nullable Integer replicationFactor,
@@ -24,7 +26,7 @@ public record TopicSettings(
 
     private static final TopicSettings DEFAULTS = new TopicSettings(null, null, null, null, null, null);
 
-    /** Everything left to the cluster. */
+    /** Returns settings in which every component is null. */
     public static TopicSettings defaults() {
         return DEFAULTS;
     }

@@ -3,32 +3,33 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * Messages that are stored and that no consumer sees until they are committed. They become visible all, or none of them
- * ever, as long as they are decided, by this producer or by its group's {@link TransactionChecker}, before
- * {@link TransactionProducerOptions#timeout()}; but not at one instant if they lie in several partitions. Thread-safe.
+ * A set of half messages, which are stored but invisible to consumers until they are committed. Either all become
+ * visible or none does, provided that this producer or its group's {@link TransactionChecker} decides them before
+ * {@link TransactionProducerOptions#timeout()}. Messages in different partitions do not become visible at the same
+ * instant. Thread-safe.
  */
 public interface Transaction {
 
-    /** One for each message, in their order, as it is named while it is not visible; what the checker is asked about. */
+    /** Returns the ids of the half messages, in order. Transaction checks use these ids. */
     List<MessageId> ids();
 
-    /** The messages. */
+    /** Returns the transaction's messages. */
     List<Message> messages();
 
     /**
-     * Makes the messages visible; returns once they are. Done twice it is done once.
+     * Commits the transaction, and returns once its messages are visible. The call can safely be repeated.
      *
-     * @return where they lie, in their order
-     * @throws RaftMqException TRANSACTION_DECIDED if they were rolled back before, by whomever; UNKNOWN_TRANSACTION if it
-     *     was decided so long ago that it is forgotten; with {@link RaftMqException#outcomeUnknown()} if the cluster did not
-     *     answer: the producers of the group are asked then
+     * @return the receipts, in the order of the messages
+     * @throws RaftMqException TRANSACTION_DECIDED if it was already rolled back; UNKNOWN_TRANSACTION if its decision
+     *     has expired; or a failure with {@link RaftMqException#outcomeUnknown()} if the cluster did not respond, in
+     *     which case a transaction check decides
      */
     List<SendReceipt> commit();
 
     /**
-     * Makes sure that the messages are never seen. Done twice it is done once.
+     * Rolls the transaction back, so that its messages never become visible. The call can safely be repeated.
      *
-     * @throws RaftMqException as {@link #commit} does
+     * @throws RaftMqException TRANSACTION_DECIDED if it was already committed; otherwise as for {@link #commit}
      */
     void rollback();
 }

@@ -3,11 +3,11 @@ package io.raftmq.client;
 import java.time.Instant;
 
 /**
- * The question what became of a transaction.
+ * The broker's request for the outcome of an undecided transaction.
  *
- * @param id of the message that is meant, as a message that is held back; a transaction of several messages is asked about for each of them
- * @param message as it was sent
+ * @param id the half message's id; each message of a transaction is checked separately
+ * @param message the message as it was sent
  * @param storeTime when it was stored, in group time
- * @param attempt 1 = asked for the first time
+ * @param attempt the number of this check, starting at 1
  */
 public record TransactionCheck(MessageId id, Message message, Instant storeTime, int attempt) {}

@@ -1,17 +1,18 @@
 package io.raftmq.client;
 
 /**
- * Finds out what became of a transaction whose producer did not say. Any live producer of the group may be asked, so the
- * answer must come from what they share (a database), and be the same for all messages of one transaction. Called on
- * threads of its own, for several transactions at once; one that never returns costs its thread.
+ * Determines the outcome of a transaction that its producer left undecided. Any live producer of the group may be
+ * asked, so the answer must come from shared state such as a database, and must be the same for all messages of a
+ * transaction. It is called concurrently on dedicated threads, and a call that never returns occupies its thread
+ * permanently.
  */
 @FunctionalInterface
 public interface TransactionChecker {
     /**
-     * Answers. What it throws counts as UNKNOWN.
+     * Returns the transaction's outcome. An exception counts as UNKNOWN.
      *
-     * @return COMMIT or ROLLBACK only if it will stay so: while the local transaction may still be running somewhere,
-     *     UNKNOWN
+     * @return COMMIT or ROLLBACK only if the outcome is final; UNKNOWN while the local transaction may still be running
+     *     anywhere
      */
     TransactionDecision check(TransactionCheck question) throws Exception;
 }

@@ -1,11 +1,11 @@
 package io.raftmq.client;
 
-/** What becomes of a transaction's messages. */
+/** The outcome of a transaction. */
 public enum TransactionDecision {
-    /** They become visible. */
+    /** The messages become visible. */
     COMMIT,
-    /** They never do. */
+    /** The messages never become visible. */
     ROLLBACK,
-    /** It is not known yet; the group's producers are asked again later. */
+    /** The outcome is not known yet. The broker checks with the group's producers later. */
     UNKNOWN
 }

@@ -3,59 +3,65 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * Sends messages that become visible if, and only if, a local transaction is done: they are stored first, then the local
- * transaction runs, then they are committed or rolled back by one small entry each; no body is written twice. If this
- * producer ends in between, the brokers ask any live producer of its group, by its {@link TransactionChecker}, and roll
- * back what nobody decides in time. Thread-safe; share one.
+ * Sends messages that become visible only if a local transaction commits. It stores them as half messages, runs the
+ * local transaction, and then commits or rolls them back without rewriting their bodies. If this producer dies in
+ * between, the brokers ask the {@link TransactionChecker} of any live producer in its group, and roll back what is not
+ * decided in time. It is thread-safe, so share one instance.
  *
- * <p>A decision is made once and for good, whoever makes it. The same one again is done; the opposite fails with
- * TRANSACTION_DECIDED, as long as the partition remembers: for its last 1,000,000 half and timed messages.
+ * <p>The first decision is final, whoever makes it. Repeating it succeeds, and the opposite fails with
+ * TRANSACTION_DECIDED. A partition remembers the decisions for its last 1,000,000 half and delayed messages.
  *
- * <p>While {@link #send} runs a local transaction, this producer itself answers UNKNOWN to questions about it, without
- * asking the checker.
+ * <p>While {@link #send} runs a local transaction, this producer answers checks for it with UNKNOWN, without calling
+ * the checker.
  */
 public interface TransactionProducer extends AutoCloseable {
 
     /**
-     * Stores a message, runs the local transaction, and does with the message what that returns.
+     * Stores a half message, runs the local transaction, and applies the decision that it returns.
      *
-     * @throws RaftMqException if the message could not be stored, or not well before it is asked about, and then nothing was
-     *     run; or if it could not be committed or rolled back as decided: with {@link RaftMqException#outcomeUnknown()} the
-     *     checker will be asked
-     * @throws E what the local transaction threw; the checker will be asked
+     * @throws RaftMqException if the message could not be stored well before its first check, in which case the local
+     *     transaction was not run; or if the decision could not be applied. With
+     *     {@link RaftMqException#outcomeUnknown()}, the checker decides later
+     * @throws E if the local transaction throws; the checker decides later
      */
     default <E extends Exception> TransactionResult send(Message message, LocalTransaction<E> local) throws E {
         return send(List.of(message), local);
     }
 
-    /** As {@link #send(Message, LocalTransaction)}, for messages in any partitions: all become visible, or none. */
+    /**
+     * Like {@link #send(Message, LocalTransaction)}, for several messages in any partitions. Either all become visible
+     * or none does.
+     */
     <E extends Exception> TransactionResult send(List<Message> messages, LocalTransaction<E> local) throws E;
 
     /**
-     * Stores messages that nobody sees before {@link Transaction#commit}. What is never decided is asked about, and that
-     * may be while it is still under way: the checker must answer UNKNOWN then.
+     * Stores half messages, which stay invisible until {@link Transaction#commit}. An undecided transaction may be
+     * checked while it is still in progress, and the checker must then return UNKNOWN.
      *
-     * @param messages 1 to 1,000, in any partitions; none with a time of delivery of its own
-     * @throws RaftMqException if one of them could not be stored; none will be seen
+     * @param messages 1 to 1,000 messages in any partitions, none of them delayed
+     * @throws RaftMqException if a message could not be stored; none of them becomes visible
      */
     Transaction begin(List<Message> messages);
 
-    /** Counts since the start. */
+    /** Returns the counters since the producer was created. */
     Stats stats();
 
-    /** Waits for running checks for up to 10 s. What is undecided is left to the other producers of the group. */
+    /**
+     * Closes the producer after waiting up to 10 s for running checks. The group's other producers decide its open
+     * transactions.
+     */
     @Override
     void close();
 
     /**
-     * What a producer of transactions has done so far; in messages.
+     * A transaction producer's counters, in messages.
      *
-     * @param begun stored as half messages
-     * @param committed by this producer, of its own accord or asked
-     * @param rolledBack likewise
-     * @param asked questions that it was asked
-     * @param unknown those that it answered with UNKNOWN
-     * @param refused answers that came too late to count
+     * @param begun half messages stored
+     * @param committed messages that this producer committed, directly or in answer to a check
+     * @param rolledBack messages that it rolled back in either way
+     * @param asked checks received
+     * @param unknown checks answered with UNKNOWN
+     * @param refused answers that arrived too late to count
      */
     record Stats(long begun, long committed, long rolledBack, long asked, long unknown, long refused) {}
 }

@@ -5,18 +5,20 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * How a producer of transactions works. Immutable. When its transactions are asked about, and rolled back by force, is
- * kept with each of them as its producer had it set.
+ * Options for a {@link TransactionProducer}. The check times and the timeout are stored with each transaction.
+ * Immutable.
  *
- * @param group the producer group: a question about a transaction goes to any live producer of the group it was sent from
- * @param topics whose transactions this producer answers for, at least one; topics it sends to are added by that
- * @param firstCheck from storing to the first question, 100 ms to the timeout; default 60 s. Longer than a local transaction
- *     takes
- * @param checkInterval from the first question to the second; doubles with each one; 100 ms to 1 h; default 60 s
- * @param maxCheckInterval the longest pause between two questions, checkInterval to 1 h; default 1 h
- * @param timeout from storing to the forced rollback, 100 ms to 24 h; default 4 h
- * @param checkThreads that run the checker, 1 to 1,000; default 4
- * @param sending how messages are sent; its producer group is not used
+ * @param group the producer group; a transaction check goes to any live producer of the group that sent the transaction
+ * @param topics the topics for which this producer answers checks; at least one. Topics that it sends to are added
+ *     automatically
+ * @param firstCheck the time from storing to the first check, 100 ms to {@code timeout}; default 60 s. It should be
+ *     longer than a local transaction takes
+ * @param checkInterval the time from the first check to the second, 100 ms to 1 h; default 60 s. It doubles after each
+ *     check
+ * @param maxCheckInterval the longest time between checks, {@code checkInterval} to 1 h; default 1 h
+ * @param timeout the time from storing to the forced rollback, 100 ms to 24 h; default 4 h
+ * @param checkThreads the number of threads that run the checker, 1 to 1,000; default 4
+ * @param sending the options for sending the messages; their producer group is ignored
  */
 public record TransactionProducerOptions(
         String group,
@@ -48,7 +50,7 @@ public record TransactionProducerOptions(
         return new Builder(group);
     }
 
-    /** Collects options; not thread-safe. */
+    /** Builds {@link TransactionProducerOptions}, which documents each option. Not thread-safe. */
     public static final class Builder {
         private final String group;
         private final Set<String> topics = new LinkedHashSet<>();
@@ -63,7 +65,7 @@ public record TransactionProducerOptions(
             this.group = group;
         }
 
-        /** Adds a topic. */
+        /** Adds a topic for which this producer answers checks. */
         public Builder topic(String value) {
             topics.add(value);
             return this;
@@ -100,9 +102,9 @@ public record TransactionProducerOptions(
         }
 
         /**
-         * The result.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range; the message says which
+         * @throws IllegalArgumentException if a value is out of range; the message names the option
          */
         public TransactionProducerOptions build() {
             return new TransactionProducerOptions(

@@ -3,11 +3,11 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * How sending in a transaction ended.
+ * The outcome of a transactional send.
  *
- * @param ids one for each message
- * @param decision UNKNOWN: the checker is going to be asked
- * @param receipts where the messages lie if they were committed, in their order; else empty
+ * @param ids the id of each half message
+ * @param decision the decision; with UNKNOWN, the checker decides later
+ * @param receipts the receipts in the order of the messages if they were committed, otherwise empty
  */
 public record TransactionResult(List<MessageId> ids, TransactionDecision decision, List<SendReceipt> receipts) {
     public TransactionResult {

@@ -3,18 +3,18 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * Who may log in, and what he may do. Without grants he may do nothing.
+ * A user and its permissions. A user without grants may do nothing unless it is an administrator.
  *
- * @param administrator may do everything
- * @param grants what he may do otherwise
+ * @param administrator whether the user may do everything
+ * @param grants the permissions of a user that is not an administrator
  */
 public record User(String name, boolean administrator, Grants grants) {
     /**
-     * Names of topics and groups, or beginnings of names followed by {@code *}; {@code *} alone is any name.
+     * A user's permissions. Each entry is a name, or a prefix followed by {@code *}; {@code *} alone matches any name.
      *
-     * @param send topics to send to
-     * @param receive topics to receive from
-     * @param groups consumer groups to do it as
+     * @param send the topics that the user may send to
+     * @param receive the topics that the user may receive from
+     * @param groups the consumer groups that the user may use
      */
     public record Grants(List<String> send, List<String> receive, List<String> groups) {
         public static final Grants NONE = new Grants(List.of(), List.of(), List.of());

@@ -1,6 +1,7 @@
 /**
- * The public API of the RaftMQ Java client: begin at {@link io.raftmq.client.RaftMqClient}. Only what an application
- * uses may be here: no type of the wire, of Netty or of a server. The packages below implement it and may change.
+ * The public API of the RaftMQ Java client. Start with {@link io.raftmq.client.RaftMqClient}.
+ *
+ * <p>This package exposes no wire protocol, Netty or server types. Its subpackages are internal and may change.
  */
 @NullMarked
 package io.raftmq.client;
