@@ -8,8 +8,9 @@ import javax.tools.SimpleJavaFileObject;
 
 /** A fenced Java block of a Markdown page, wrapped in a class so that it can be compiled. */
 final class JavaSnippet extends SimpleJavaFileObject {
-    private static final String IMPORTS = "import io.raftmq.client.*; import java.nio.charset.*; import java.nio.file.*;"
-            + " import java.time.*; import java.util.*; import java.util.concurrent.*;";
+    private static final String IMPORTS =
+            "import io.raftmq.client.*; import java.nio.charset.*; import java.nio.file.*;"
+                    + " import java.time.*; import java.util.*; import java.util.concurrent.*;";
 
     /** What a snippet may use without declaring it. These are fields, so a snippet may declare the same names. */
     private static final String CONTEXT = "RaftMqClient client; Producer producer; String[] args; char[] password;"
@@ -76,7 +77,8 @@ final class JavaSnippet extends SimpleJavaFileObject {
             }
             body.append('\n');
         }
-        String members = DECLARATION.matcher(body).find() ? body.toString() : "void run() throws Exception {" + body + "}";
+        String members =
+                DECLARATION.matcher(body).find() ? body.toString() : "void run() throws Exception {" + body + "}";
         return imports + " class " + className + " { " + CONTEXT + members + "}";
     }
 }

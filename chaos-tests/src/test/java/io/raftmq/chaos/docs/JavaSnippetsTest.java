@@ -28,7 +28,8 @@ class JavaSnippetsTest {
         List<JavaSnippet> snippets = new ArrayList<>();
         for (String page : Repository.pages()) {
             if (page.equals("README.md") || page.startsWith("docs/")) {
-                snippets.addAll(JavaSnippet.extract(page, Repository.read(page).lines().toList()));
+                snippets.addAll(
+                        JavaSnippet.extract(page, Repository.read(page).lines().toList()));
             }
         }
         snippets.removeIf(snippet -> OTHER_LIBRARY.matcher(snippet.code()).find()
@@ -74,9 +75,8 @@ class JavaSnippetsTest {
     }
 
     private static String describe(Diagnostic<? extends JavaFileObject> error) {
-        String location = error.getSource() instanceof JavaSnippet snippet
-                ? snippet.location(error.getLineNumber())
-                : "javac";
+        String location =
+                error.getSource() instanceof JavaSnippet snippet ? snippet.location(error.getLineNumber()) : "javac";
         return location + ": " + error.getMessage(Locale.ROOT);
     }
 }
