@@ -210,6 +210,8 @@
                 <chaos.membership.minutes>720</chaos.membership.minutes>
                 <chaos.replication.faults>300</chaos.replication.faults>
                 <chaos.replication.minutes>720</chaos.replication.minutes>
+                <chaos.lifecycle.faults>200</chaos.lifecycle.faults>
+                <chaos.lifecycle.minutes>120</chaos.lifecycle.minutes>
                 <chaos.power.faults>20</chaos.power.faults>
                 <chaos.disks.faults>10</chaos.disks.faults>
               </systemPropertyVariables>

@@ -28,6 +28,8 @@ public record Anomaly(Kind kind, @Nullable Stamp about, String description) {
         LOST(Family.LOST),
         /** Something did not come to rest although the cluster was whole: a message that nobody got, a lasting lease. */
         STUCK(Family.LOST),
+        /** A consumer was closed and still holds a lease. */
+        LEFT_LEASED(Family.LOST),
         /** A partition with a healthy majority acknowledged nothing for longer than the bound. */
         UNAVAILABLE(Family.LOST),
         /** A replica's state differs from the others', or contradicts its own log, although no file was corrupted. */

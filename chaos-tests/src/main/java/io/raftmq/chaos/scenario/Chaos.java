@@ -70,7 +70,7 @@ public final class Chaos implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             description =
-                    "log, group, stream, transaction, timer, lane, retry, claim, metadata; default: all, and with replication faults log and group")
+                    "log, group, stream, transaction, timer, lane, retry, claim, metadata, lifecycle; default: all but lifecycle, and with replication faults log and group")
     private @Nullable List<String> workload;
 
     @Option(
@@ -175,7 +175,7 @@ public final class Chaos implements Callable<Integer> {
         }
         return asked.stream().anyMatch(FaultKind::isReplication)
                 ? List.of(WorkloadKind.LOG, WorkloadKind.GROUP)
-                : List.of(WorkloadKind.values());
+                : WorkloadKind.defaults();
     }
 
     /** What was asked for and can be done here; what cannot is said. */

@@ -3,6 +3,7 @@ package io.raftmq.chaos.soak;
 import io.raftmq.chaos.workload.ClaimWorkload;
 import io.raftmq.chaos.workload.GroupWorkload;
 import io.raftmq.chaos.workload.LaneWorkload;
+import io.raftmq.chaos.workload.LifecycleWorkload;
 import io.raftmq.chaos.workload.LogWorkload;
 import io.raftmq.chaos.workload.MetadataWorkload;
 import io.raftmq.chaos.workload.RetryWorkload;
@@ -12,6 +13,7 @@ import io.raftmq.chaos.workload.TimerWorkload;
 import io.raftmq.chaos.workload.TransactionWorkload;
 import io.raftmq.chaos.workload.Workload;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /** The workloads there are. */
@@ -33,7 +35,14 @@ public enum WorkloadKind {
     /** Claims on keys. */
     CLAIM,
     /** Revisions of groups and creations of topics. */
-    METADATA;
+    METADATA,
+    /** Consumers and topics that come and go. It starts processes of its own, and runs only when it is named. */
+    LIFECYCLE;
+
+    /** Those that run unless others are named. */
+    public static List<WorkloadKind> defaults() {
+        return Arrays.stream(values()).filter(kind -> kind != LIFECYCLE).toList();
+    }
 
     /** A new one; it is not started. */
     public Workload at(Site site) {
@@ -47,6 +56,7 @@ public enum WorkloadKind {
             case RETRY -> new RetryWorkload(site);
             case CLAIM -> new ClaimWorkload(site);
             case METADATA -> new MetadataWorkload(site);
+            case LIFECYCLE -> new LifecycleWorkload(site);
         };
     }
 

@@ -27,7 +27,7 @@ class SemanticsIT {
             "semantics",
             3,
             List.of(KILL, PAUSE_LEADER, ISOLATE, PAUSE_LEADER, ONE_WAY, CLOCK),
-            List.of(WorkloadKind.values()),
+            WorkloadKind.defaults(),
             Integer.getInteger("chaos.faults", 12),
             40,
             Duration.ofMinutes(Integer.getInteger("chaos.minutes", 18)));
