@@ -12,7 +12,7 @@ groups:
           summary: At least half of the nodes of {{ $labels.job }} are down
           description: >-
             Partitions without a quorum are unavailable. Restart the nodes with their data directories;
-            if one exits again, check its log. See "A node that is down".
+            if one exits again, check its log. See docs/operations/recovery.md#a-node-is-down.
 
       - alert: RaftmqNodeDown
         expr: up{job=~"raftmq.*"} == 0
@@ -22,7 +22,7 @@ groups:
           summary: Node {{ $labels.instance }} is down
           description: >-
             Other nodes serve its partitions, but may not tolerate another failure. Restart it with its data directory. If
-            it is running, it has not joined the cluster yet; its /health/ready gives the reason. See "A node that is down".
+            it is running, it has not joined the cluster yet; its /health/ready gives the reason. See docs/operations/recovery.md#a-node-is-down.
 
       - alert: RaftmqPartitionsWithoutLeader
         expr: max by (job) (raftmq_partitions_leaderless) > 0
@@ -33,7 +33,7 @@ groups:
           description: >-
             They are unavailable for sends and receives. "raftmq cluster describe" shows which nodes are down: start them. If
             all are up, one is unreachable on the Raft port; the metric raftmq_partitions_leaderless shows which. See
-            "A node that is down".
+            docs/operations/recovery.md#a-node-is-down.
 
       - alert: RaftmqPartitionsLackReplica
         expr: sum by (job) (raftmq_partitions_under_replicated) > 0
@@ -43,7 +43,7 @@ groups:
           summary: '{{ $value }} partitions of {{ $labels.job }} are under-replicated'
           description: >-
             Do not stop another node: these partitions could lose their quorum. A replica is missing, down or lagging. If all nodes
-            are up, one cannot keep up, or partitions are being moved. See "Restarting nodes one by one".
+            are up, one cannot keep up, or partitions are being moved. See docs/operations/upgrades.md#rolling-restart.
 
       - alert: RaftmqOverReplicaLimit
         expr: raftmq_partitions_over_limit > 0
@@ -63,7 +63,7 @@ groups:
           summary: '{{ $value }} replicas on {{ $labels.instance }} are offline'
           description: >-
             The node's /health/ready lists them with the reason. A corrupt replica is rebuilt once all other replicas of its partition
-            are alive and form a quorum; also check the disk. For a failed replica, the node's log has the cause. See "A replica in quarantine".
+            are alive and form a quorum; also check the disk. For a failed replica, the node's log has the cause. See docs/operations/recovery.md#a-replica-in-quarantine.
 
       - alert: RaftmqStateMismatch
         expr: increase(raftmq_state_mismatches_total[1h]) > 0
@@ -120,7 +120,7 @@ groups:
           summary: Node {{ $labels.instance }} has used {{ $value }} % of its disk, or of log.max.bytes
           description: >-
             Sends are refused at 92 %. Old messages are already being deleted before their retention ends, and that is not enough.
-            Delete other files from the disk, or add space. Do not restart the node until then. See "A full disk".
+            Delete other files from the disk, or add space. Do not restart the node until then. See docs/operations/recovery.md#a-full-disk.
 
       - alert: RaftmqDiskHangs
         expr: raftmq_disk_stalled_seconds > 10
@@ -150,7 +150,7 @@ groups:
           summary: The p99 latency of log writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           description: >-
             Every send waits for these writes. Check for other I/O on the disk, and for disk errors. See
-            "How long sends take".
+            docs/operations/monitoring.md#send-latency.
 
       - alert: RaftmqGroupFallsBehind
         expr: >-
@@ -162,7 +162,7 @@ groups:
           summary: Group {{ $labels.group }} has a growing lag of {{ $value | humanize }} messages
           description: >-
             Its consumers are down, failing or too slow: "raftmq group describe {{ $labels.group }}" shows members and progress.
-            Add consumers; for those that read by offset see "Readers that catch up". Delete the group if it is unused.
+            Add consumers; for those that read by offset see docs/operations/monitoring.md#catch-up-reads. Delete the group if it is unused.
 
       - alert: RaftmqGroupLosesMessages
         expr: sum by (job, group) (increase(raftmq_group_skipped_messages_total[10m])) > 0
@@ -172,7 +172,7 @@ groups:
           summary: Messages are being deleted before group {{ $labels.group }} consumes them
           description: >-
             Its lag exceeds the topic's retention or the disk's capacity. Increase retention ("raftmq topic alter"),
-            or consume faster. Delete the group if it is unused. See "A full disk".
+            or consume faster. Delete the group if it is unused. See docs/operations/recovery.md#a-full-disk.
 
       - alert: RaftmqDeadLetters
         expr: sum by (job) (increase(raftmq_dead_letters_buried_total[10m])) > 0
@@ -193,7 +193,7 @@ groups:
           summary: Node {{ $labels.instance }} is refusing requests or connections (backpressure)
           description: >-
             Clients retry, which slows them down. If raftmq_net_request_bytes is near net.max-request-memory (an eighth of the heap),
-            give the node a larger heap: see "Flags of the JVM". Otherwise check raftmq_net_connections for a client that opens too many.
+            give the node a larger heap: see docs/operations/deploy.md#jvm-options. Otherwise check raftmq_net_connections for a client that opens too many.
 
       - alert: RaftmqTimersLate
         expr: >-
@@ -204,5 +204,5 @@ groups:
         annotations:
           summary: Delayed messages of {{ $labels.job }} are late by {{ $value | humanizeDuration }} on average
           description: >-
-            The nodes cannot keep up with due messages. If sends are also slow, see "How long sends take". Otherwise too many
+            The nodes cannot keep up with due messages. If sends are also slow, see docs/operations/monitoring.md#send-latency. Otherwise too many
             are due at once in too few partitions: spread their delivery times, or give the topic more partitions.

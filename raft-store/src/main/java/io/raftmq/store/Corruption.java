@@ -9,7 +9,7 @@ public final class Corruption {
             "Keep this data directory, and do not restore files from a copy. The node may be"
                     + " rebuilt from an empty directory only if all other nodes are ready and its partitions have a majority"
                     + " without it: a cluster of one node, and partitions of one or two replicas, lose their data that way. See"
-                    + " \"A replica in quarantine\" in docs/OPERATIONS.md";
+                    + " \"A replica in quarantine\" in docs/operations/recovery.md";
 
     private Corruption() {}
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code deploy/raftmq} gives a node's JVM, seen by a script in the place of Java, and by Java itself. */
 class JvmCommandTest {
-    /** The first is what docs/OPERATIONS.md advises. */
+    /** The first is what docs/operations/deploy.md advises. */
     @ParameterizedTest
     @ValueSource(strings = {"-Xmx2g -XX:+UseG1GC", "-Xmx256m", "-XX:+UseParallelGC", "-Xmx1g -Xms64m\n-XX:+UseG1GC"})
     void theJvmTakesAHeapAndACollectorOfTheUsers(String flags) throws Exception {
