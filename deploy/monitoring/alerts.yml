@@ -1,5 +1,5 @@
-# Alerts for Prometheus; "Alerts and a dashboard" in docs/OPERATIONS.md says how to load them. The headings named below are
-# also there. Severity critical should page; warning should open a ticket. The delays are long enough that an election (one
+# Alerts for Prometheus; docs/operations/monitoring.md says how to load them.
+# Severity critical should page; warning should open a ticket. The delays are long enough that an election (one
 # second) or a node restart (ten seconds) does not fire an alert.
 groups:
   - name: raftmq

@@ -50,14 +50,28 @@ final class BenchCommand {
 
     @Command(description = "Measures send throughput and latency, at full speed or at --rate.")
     int produce(
-            @Option(names = "--topic", defaultValue = "bench", description = TOPIC_DOC) String topic,
-            @Option(names = "--partitions", defaultValue = "8", description = PARTITIONS_DOC) int partitions,
-            @Option(names = "--messages", defaultValue = "1000000", description = "Messages to send; default 1,000,000")
+            @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench", description = TOPIC_DOC)
+                    String topic,
+            @Option(names = "--partitions", paramLabel = "N", defaultValue = "8", description = PARTITIONS_DOC)
+                    int partitions,
+            @Option(
+                            names = "--messages",
+                            paramLabel = "N",
+                            defaultValue = "1000000",
+                            description = "Messages to send; default 1,000,000")
                     long messages,
             @Mixin BodySize size,
-            @Option(names = "--rate", defaultValue = "0", description = "Send rate in msg/s; default 0 (unlimited)")
+            @Option(
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "Send rate in msg/s; default 0 (unlimited)")
                     long rate,
-            @Option(names = "--compression", defaultValue = "NONE", description = "${COMPLETION-CANDIDATES}")
+            @Option(
+                            names = "--compression",
+                            paramLabel = "CODEC",
+                            defaultValue = "NONE",
+                            description = "${COMPLETION-CANDIDATES}")
                     Compression compression) {
         try (RaftMqClient client = root.connect()) {
             ready(client, topic, partitions);
@@ -69,11 +83,23 @@ final class BenchCommand {
 
     @Command(description = "Measures consume throughput, reading all partitions from the earliest offset.")
     int consume(
-            @Option(names = "--topic", defaultValue = "bench", description = "Topic to read; default bench")
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            defaultValue = "bench",
+                            description = "Topic to read; default bench")
                     String topic,
-            @Option(names = "--messages", defaultValue = "1000000", description = "Messages to read; default 1,000,000")
+            @Option(
+                            names = "--messages",
+                            paramLabel = "N",
+                            defaultValue = "1000000",
+                            description = "Messages to read; default 1,000,000")
                     long messages,
-            @Option(names = "--idle-exit", defaultValue = "10s", description = "Exit after this long without a message")
+            @Option(
+                            names = "--idle-exit",
+                            paramLabel = "DURATION",
+                            defaultValue = "10s",
+                            description = "Exit after this long without a message")
                     Duration idleExit) {
         try (RaftMqClient client = root.connect()) {
             root.print(new BenchConsume(client, topic, messages, idleExit).run(new Progress(root.progress())));
@@ -87,11 +113,21 @@ final class BenchCommand {
                 "Latency counts from each message's scheduled send time, which avoids coordinated omission."
             })
     int latency(
-            @Option(names = "--topic", defaultValue = "bench-latency", description = TOPIC_DOC) String topic,
-            @Option(names = "--partitions", defaultValue = "8", description = PARTITIONS_DOC) int partitions,
-            @Option(names = "--rate", defaultValue = "1000", description = "Send rate in msg/s; default 1,000")
+            @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench-latency", description = TOPIC_DOC)
+                    String topic,
+            @Option(names = "--partitions", paramLabel = "N", defaultValue = "8", description = PARTITIONS_DOC)
+                    int partitions,
+            @Option(
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "1000",
+                            description = "Send rate in msg/s; default 1,000")
                     long rate,
-            @Option(names = "--duration", defaultValue = "30s", description = "How long to send; default 30s")
+            @Option(
+                            names = "--duration",
+                            paramLabel = "DURATION",
+                            defaultValue = "30s",
+                            description = "How long to send; default 30s")
                     Duration duration,
             @Mixin BodySize size) {
         if (rate <= 0) {
@@ -112,19 +148,31 @@ final class BenchCommand {
                 "Receipt is timed by this machine's clock, which must be in sync with the cluster's."
             })
     int timers(
-            @Option(names = "--topic", defaultValue = "bench-timers", description = TOPIC_DOC) String topic,
-            @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
+            @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench-timers", description = TOPIC_DOC)
+                    String topic,
+            @Option(names = "--partitions", paramLabel = "N", defaultValue = "1", description = ONE_PARTITION_DOC)
+                    int partitions,
             @Option(
                             names = "--rate",
+                            paramLabel = "N",
                             defaultValue = "1000",
                             description = "Delayed messages to send per second; default 1,000")
                     long rate,
-            @Option(names = "--duration", defaultValue = "30s", description = "How long to send; default 30s")
+            @Option(
+                            names = "--duration",
+                            paramLabel = "DURATION",
+                            defaultValue = "30s",
+                            description = "How long to send; default 30s")
                     Duration duration,
-            @Option(names = "--delay", defaultValue = "5s", description = "Delay of each message; default 5s")
+            @Option(
+                            names = "--delay",
+                            paramLabel = "DURATION",
+                            defaultValue = "5s",
+                            description = "Delay of each message; default 5s")
                     Duration delay,
             @Option(
                             names = "--pending",
+                            paramLabel = "N",
                             defaultValue = "0",
                             description =
                                     "Backlog of delayed messages to send first; they are due in 300 days and are not removed;"
@@ -152,15 +200,25 @@ final class BenchCommand {
     int fifo(
             @Option(
                             names = "--topic",
+                            paramLabel = "TOPIC",
                             defaultValue = "bench-fifo",
                             description = "Base name of the topics to create; default bench-fifo")
                     String topic,
-            @Option(names = "--partitions", defaultValue = "1", description = "Partitions per topic; default 1")
+            @Option(
+                            names = "--partitions",
+                            paramLabel = "N",
+                            defaultValue = "1",
+                            description = "Partitions per topic; default 1")
                     int partitions,
-            @Option(names = "--messages", defaultValue = "20000", description = "Messages per run; default 20,000")
+            @Option(
+                            names = "--messages",
+                            paramLabel = "N",
+                            defaultValue = "20000",
+                            description = "Messages per run; default 20,000")
                     int messages,
             @Option(
                             names = "--groups",
+                            paramLabel = "N",
                             split = ",",
                             defaultValue = "0,1,100,10000",
                             description =
@@ -181,9 +239,19 @@ final class BenchCommand {
                 "Also measures plain sends for comparison."
             })
     int transactions(
-            @Option(names = "--topic", defaultValue = "bench-transactions", description = TOPIC_DOC) String topic,
-            @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
-            @Option(names = "--transactions", defaultValue = "2000", description = "Transactions to run; default 2,000")
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            defaultValue = "bench-transactions",
+                            description = TOPIC_DOC)
+                    String topic,
+            @Option(names = "--partitions", paramLabel = "N", defaultValue = "1", description = ONE_PARTITION_DOC)
+                    int partitions,
+            @Option(
+                            names = "--transactions",
+                            paramLabel = "N",
+                            defaultValue = "2000",
+                            description = "Transactions to run; default 2,000")
                     int transactions,
             @Mixin BodySize size) {
         try (RaftMqClient client = root.connect()) {
@@ -198,13 +266,28 @@ final class BenchCommand {
             description =
                     "Fails every message once and measures the time from when its retry is due to its redelivery.")
     int retries(
-            @Option(names = "--topic", defaultValue = "bench-retries", description = TOPIC_DOC) String topic,
-            @Option(names = "--partitions", defaultValue = "1", description = ONE_PARTITION_DOC) int partitions,
-            @Option(names = "--messages", defaultValue = "10000", description = "Messages to send; default 10,000")
+            @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench-retries", description = TOPIC_DOC)
+                    String topic,
+            @Option(names = "--partitions", paramLabel = "N", defaultValue = "1", description = ONE_PARTITION_DOC)
+                    int partitions,
+            @Option(
+                            names = "--messages",
+                            paramLabel = "N",
+                            defaultValue = "10000",
+                            description = "Messages to send; default 10,000")
                     int messages,
-            @Option(names = "--rate", defaultValue = "1000", description = "Send rate in msg/s; default 1,000")
+            @Option(
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "1000",
+                            description = "Send rate in msg/s; default 1,000")
                     long rate,
-            @Option(names = "--delay", defaultValue = "2s", description = "Retry backoff; default 2s") Duration delay,
+            @Option(
+                            names = "--delay",
+                            paramLabel = "DURATION",
+                            defaultValue = "2s",
+                            description = "Retry backoff; default 2s")
+                    Duration delay,
             @Mixin BodySize size)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {
@@ -219,12 +302,21 @@ final class BenchCommand {
     int claims(
             @Option(
                             names = "--topic",
+                            paramLabel = "TOPIC",
                             defaultValue = "bench-claims",
                             description = "Topic to create, deleted afterwards; default bench-claims")
                     String topic,
-            @Option(names = "--partitions", defaultValue = "8", description = "Partition count of the topic; default 8")
+            @Option(
+                            names = "--partitions",
+                            paramLabel = "N",
+                            defaultValue = "8",
+                            description = "Partition count of the topic; default 8")
                     int partitions,
-            @Option(names = "--messages", defaultValue = "20000", description = "Messages to send; default 20,000")
+            @Option(
+                            names = "--messages",
+                            paramLabel = "N",
+                            defaultValue = "20000",
+                            description = "Messages to send; default 20,000")
                     int messages,
             @Mixin BodySize size)
             throws InterruptedException {

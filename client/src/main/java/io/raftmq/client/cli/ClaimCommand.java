@@ -34,8 +34,9 @@ final class ClaimCommand {
     @Command(description = "Shows the status of a key's claim.")
     int show(
             @Parameters(paramLabel = "KEY", description = "Claim key") String key,
-            @Option(names = "--topic", required = true, description = "Topic name") String topic,
-            @Option(names = "--group", required = true, description = "Consumer group") String group) {
+            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Topic name") String topic,
+            @Option(names = "--group", paramLabel = "GROUP", required = true, description = "Consumer group")
+                    String group) {
         try (RaftMqClient client = root.connect()) {
             root.print(shown(client.claims().look(new ClaimKey(topic, group, key))));
         }
@@ -47,8 +48,9 @@ final class ClaimCommand {
                     + " claim.")
     int release(
             @Parameters(paramLabel = "KEY", description = "Claim key") String key,
-            @Option(names = "--topic", required = true, description = "Topic name") String topic,
-            @Option(names = "--group", required = true, description = "Consumer group") String group) {
+            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Topic name") String topic,
+            @Option(names = "--group", paramLabel = "GROUP", required = true, description = "Consumer group")
+                    String group) {
         try (RaftMqClient client = root.connect()) {
             ClaimResult found = client.claims().look(new ClaimKey(topic, group, key));
             if (found.status() != ClaimStatus.FREE) {

@@ -43,7 +43,11 @@ final class DeadLetterCommand {
     int list(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
-            @Option(names = "--max", defaultValue = "100", description = "Maximum number to list; default 100")
+            @Option(
+                            names = "--max",
+                            paramLabel = "N",
+                            defaultValue = "100",
+                            description = "Maximum number to list; default 100")
                     int max) {
         try (RaftMqClient client = root.connect()) {
             DeadLetterPage page = client.admin().deadLetters(group, filter(which), null, max);
@@ -73,7 +77,10 @@ final class DeadLetterCommand {
     int show(
             @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group") String group,
             @Parameters(index = "1", paramLabel = "ID", description = "Message id") String id,
-            @Option(names = "--topic", description = "Only this topic; default: all topics the group subscribes to")
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            description = "Only this topic; default: all topics the group subscribes to")
                     @Nullable
                     String topic) {
         DeadLetterFilter filter = DeadLetterFilter.all().withMessageId(MessageId.parse(id));

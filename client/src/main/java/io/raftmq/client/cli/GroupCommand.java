@@ -59,6 +59,7 @@ final class GroupCommand {
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String name,
             @Option(
                             names = "--topic",
+                            paramLabel = "TOPIC",
                             description =
                                     "Only this topic; default: the subscribed topics, or all topics if there are none")
                     @Nullable
@@ -96,8 +97,14 @@ final class GroupCommand {
             description = "Resets a group's offsets in a topic. Running consumers resume from the new offsets.")
     int resetOffset(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @Option(names = "--topic", required = true, description = "Topic whose offsets are reset") String topic,
-            @Option(names = "--partition", description = "Only this partition; default: all") @Nullable
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            required = true,
+                            description = "Topic whose offsets are reset")
+                    String topic,
+            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; default: all")
+                    @Nullable
                     Integer partition,
             @Option(
                             names = "--to",
@@ -123,7 +130,7 @@ final class GroupCommand {
     @Command(description = "Skips a group's entire backlog in a topic.")
     int skip(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @Option(names = "--topic", required = true, description = "Topic whose backlog is skipped") String topic,
+            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Topic whose backlog is skipped") String topic,
             @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
         try (RaftMqClient client = root.connect()) {
             new ResetRun(root, client.admin(), group, topic, dryRun).skip();

@@ -51,9 +51,12 @@ final class MessageCommand {
                     + " not found.")
     int get(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+                    @Nullable
                     Integer partition,
-            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
+            @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
+                    @Nullable
+                    Long offset,
             @Option(names = "--body", description = "Print only the body, byte for byte") boolean bodyOnly)
             throws IOException {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
@@ -76,22 +79,33 @@ final class MessageCommand {
     @Command(description = "Finds messages by key, unique id or time. Results are ordered by partition and offset.")
     int query(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
-            @Option(names = "--key", description = "Only messages with this key") @Nullable String key,
-            @Option(names = "--unique-id", description = "Only messages with this producer-assigned unique id")
+            @Option(names = "--key", paramLabel = "KEY", description = "Only messages with this key") @Nullable
+                    String key,
+            @Option(
+                            names = "--unique-id",
+                            paramLabel = "ID",
+                            description = "Only messages with this producer-assigned unique id")
                     @Nullable
                     String uniqueId,
-            @Option(names = "--from", description = "Stored at or after this time, e.g. 2026-01-31T12:00:00Z") @Nullable
+            @Option(
+                            names = "--from",
+                            paramLabel = "TIME",
+                            description = "Stored at or after this time, e.g. 2026-01-31T12:00:00Z")
+                    @Nullable
                     String from,
-            @Option(names = "--to", description = "Stored before this time") @Nullable String to,
-            @Option(names = "--partition", description = "Only this partition; default: all") @Nullable
+            @Option(names = "--to", paramLabel = "TIME", description = "Stored before this time") @Nullable String to,
+            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; default: all")
+                    @Nullable
                     Integer partition,
             @Option(
                             names = "--filter",
+                            paramLabel = "FILTER",
                             description =
                                     "Tag filter ('a || b') or SQL filter ('sql: ...'); not with --key or --unique-id")
                     @Nullable
                     String filter,
-            @Option(names = "--limit", description = "Maximum number of results; default 100") @Nullable
+            @Option(names = "--limit", paramLabel = "N", description = "Maximum number of results; default 100")
+                    @Nullable
                     Integer limit) {
         MessageQuery query = new MessageQuery(
                 topic,
@@ -117,12 +131,23 @@ final class MessageCommand {
             })
     int trace(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+                    @Nullable
                     Integer partition,
-            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
-            @Option(names = "--unique-id", description = "Producer-assigned unique id; use with TOPIC") @Nullable
+            @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
+                    @Nullable
+                    Long offset,
+            @Option(
+                            names = "--unique-id",
+                            paramLabel = "ID",
+                            description = "Producer-assigned unique id; use with TOPIC")
+                    @Nullable
                     String uniqueId,
-            @Option(names = "--key", description = "Message key; use with TOPIC; shows the first 20 matches") @Nullable
+            @Option(
+                            names = "--key",
+                            paramLabel = "KEY",
+                            description = "Message key; use with TOPIC; shows the first 20 matches")
+                    @Nullable
                     String key) {
         try (RaftMqClient client = root.connect()) {
             List<MessageTrace> found = new ArrayList<>();
@@ -148,10 +173,18 @@ final class MessageCommand {
     @Command(description = "Redelivers one message to one group, with the attempt count reset.")
     int redeliver(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", description = "Partition; use with TOPIC and --offset") @Nullable
+            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+                    @Nullable
                     Integer partition,
-            @Option(names = "--offset", description = "Offset; use with TOPIC and --partition") @Nullable Long offset,
-            @Option(names = "--group", required = true, description = "Consumer group to redeliver to") String group) {
+            @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
+                    @Nullable
+                    Long offset,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUP",
+                            required = true,
+                            description = "Consumer group to redeliver to")
+                    String group) {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
         try (RaftMqClient client = root.connect()) {
             boolean offered = place.redeliver(client.admin(), group);

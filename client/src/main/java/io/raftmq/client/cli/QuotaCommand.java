@@ -39,7 +39,8 @@ final class QuotaCommand {
                             paramLabel = "NAME",
                             description = "Topic, group or client name, or '*' for each one without its own quota")
                     String name,
-            @Option(names = "--send-messages", description = "Send limit in msg/s") @Nullable Long sendMessages,
+            @Option(names = "--send-messages", paramLabel = "N", description = "Send limit in msg/s") @Nullable
+                    Long sendMessages,
             @Option(
                             names = "--send-bytes",
                             paramLabel = "SIZE",
@@ -47,7 +48,7 @@ final class QuotaCommand {
                             description = "Send limit in bytes/s")
                     @Nullable
                     Long sendBytes,
-            @Option(names = "--receive-messages", description = "Receive limit in msg/s") @Nullable
+            @Option(names = "--receive-messages", paramLabel = "N", description = "Receive limit in msg/s") @Nullable
                     Long receiveMessages,
             @Option(
                             names = "--receive-bytes",

@@ -39,10 +39,15 @@ final class TopicCommand {
     @Command(description = "Creates a topic and waits until its partitions have leaders.")
     int create(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
-            @Option(names = "--partitions", defaultValue = "4", description = "Partition count, 1 to 10,000; default 4")
+            @Option(
+                            names = "--partitions",
+                            paramLabel = "N",
+                            defaultValue = "4",
+                            description = "Partition count, 1 to 10,000; default 4")
                     int partitions,
             @Option(
                             names = "--replicas",
+                            paramLabel = "N",
                             description = "Replication factor; default 3, or the number of nodes if fewer")
                     @Nullable
                     Integer replicas,
@@ -91,7 +96,11 @@ final class TopicCommand {
     @Command(description = "Changes the given settings of a topic, or adds partitions.")
     int alter(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
-            @Option(names = "--partitions", defaultValue = "0", description = "New partition count; can only increase")
+            @Option(
+                            names = "--partitions",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "New partition count; can only increase")
                     int partitions,
             @ArgGroup(validate = false) @Nullable Settings settings) {
         try (RaftMqClient client = root.connect()) {

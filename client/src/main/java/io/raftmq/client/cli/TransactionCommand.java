@@ -53,7 +53,11 @@ final class TransactionCommand {
                             defaultValue = "",
                             description = "Only this producer group")
                     String group,
-            @Option(names = "--max", defaultValue = "1000", description = "Maximum number to list; default 1000")
+            @Option(
+                            names = "--max",
+                            paramLabel = "N",
+                            defaultValue = "1000",
+                            description = "Maximum number to list; default 1000")
                     int max) {
         try (RaftMqClient client = root.connect()) {
             List<OpenTransaction> open = client.admin().openTransactions(topic, group, max);
