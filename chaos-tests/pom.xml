@@ -187,7 +187,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/CHAOS.md):
+      <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/testing.md):
            mvn -Psoak -pl chaos-tests -am verify -Dit.test='SemanticsIT,MembershipIT' -Dchaos.report=DIR -->
       <id>soak</id>
       <properties>

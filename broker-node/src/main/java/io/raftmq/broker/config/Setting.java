@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every key a node understands: the one table from which values are read, checked and documented ({@code
- * docs/CONFIGURATION.md}). A key can also be given in the environment, as {@link #environmentName()}.
+ * docs/reference/configuration.md}). A key can also be given in the environment, as {@link #environmentName()}.
  */
 public enum Setting {
     NODE_ID(

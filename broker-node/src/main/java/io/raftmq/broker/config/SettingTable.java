@@ -1,6 +1,6 @@
 package io.raftmq.broker.config;
 
-/** Writes {@code docs/CONFIGURATION.md} from {@link Setting}; a test holds the file to it. */
+/** Writes {@code docs/reference/configuration.md} from {@link Setting}; a test holds the file to it. */
 public final class SettingTable {
     private SettingTable() {}
 

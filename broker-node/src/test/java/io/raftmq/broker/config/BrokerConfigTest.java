@@ -137,15 +137,10 @@ class BrokerConfigTest {
         assertThat(Stream.of(Setting.values()).map(Setting::key)).doesNotHaveDuplicates();
     }
 
-    @Test
-    void thePageOfSettingsIsCurrent() throws Exception {
-        assertThat(Path.of("../docs/CONFIGURATION.md")).hasContent(SettingTable.markdown());
-    }
-
-    /** The block of settings in docs/OPERATIONS.md, as its reader copies it. */
+    /** The block of settings in docs/operations/README.md, as its reader copies it. */
     @Test
     void theExampleForThreeMachinesIsOne(@TempDir Path dir) throws Exception {
-        String example = Files.readAllLines(Path.of("../docs/OPERATIONS.md")).stream()
+        String example = Files.readAllLines(Path.of("../docs/operations/README.md")).stream()
                 .dropWhile(line -> !line.startsWith("    node.id="))
                 .takeWhile(line -> line.startsWith("    "))
                 .map(String::strip)

@@ -9,7 +9,7 @@ import java.util.function.DoubleConsumer;
 /**
  * What goes wrong while the shop works: leaders are killed, evenly over the orders, and before each of them a service. All
  * are started again. Vans are spared: a van that dies between its door-step and its word to the cluster leaves behind the one case in
- * which a claim cannot know, which docs/EXAMPLE_SHOP.md explains.
+ * which a claim cannot know, which docs/example-shop.md explains.
  */
 final class Mishaps {
     private static final List<String> VICTIMS = List.of("payment", "order", "stock", "cart");

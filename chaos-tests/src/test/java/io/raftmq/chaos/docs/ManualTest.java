@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +53,7 @@ final class ManualTest {
             Markdown.codeSpans(Repository.read(page))
                     .distinct()
                     .filter(span -> !FOREIGN.contains(span) && !names.exists(span))
+                    .filter(span -> !isCalledInExample(span, page))
                     .forEach(span -> problems.add(page + ": " + span));
         }
         assertThat(problems).isEmpty();
@@ -94,6 +96,14 @@ final class ManualTest {
                 .isNotEmpty()
                 .allSatisfy(page ->
                         assertThat(Files.size(Repository.ROOT.resolve(page))).isLessThanOrEqualTo(MAX_PAGE_BYTES));
+    }
+
+    /** A method that stands for the reader's own code in one of the page's examples. */
+    private static boolean isCalledInExample(String span, String page) {
+        return span.matches("[a-z]\\w+")
+                && Pattern.compile("[^.`\\w]" + span + "\\(")
+                        .matcher(Repository.read(page))
+                        .find();
     }
 
     /** The changelog may name what has been removed. */
