@@ -130,7 +130,12 @@ final class GroupCommand {
     @Command(description = "Skips a group's entire backlog in a topic.")
     int skip(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Topic whose backlog is skipped") String topic,
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            required = true,
+                            description = "Topic whose backlog is skipped")
+                    String topic,
             @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
         try (RaftMqClient client = root.connect()) {
             new ResetRun(root, client.admin(), group, topic, dryRun).skip();
