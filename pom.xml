@@ -507,8 +507,22 @@
     <profile>
       <!-- The second tier. chaos-tests adds its integration tests to it. -->
       <id>cluster</id>
+      <modules>
+        <module>chaos-tests/rocketmq</module>
+      </modules>
       <properties>
         <test.tags>cluster</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the part of the second tier that runs RocketMQ's own clients. -->
+      <id>rocketmq</id>
+      <modules>
+        <module>chaos-tests/rocketmq</module>
+      </modules>
+      <properties>
+        <test.surefire.skip>true</test.surefire.skip>
+        <skipITs>true</skipITs>
       </properties>
     </profile>
     <profile>
@@ -521,6 +535,9 @@
     <profile>
       <!-- All tiers, with long counts. chaos-tests adds those of the fault schedules. -->
       <id>soak</id>
+      <modules>
+        <module>chaos-tests/rocketmq</module>
+      </modules>
       <properties>
         <test.tags />
         <test.jvm.jit />

@@ -10,6 +10,9 @@ HOST=127.0.0.1
 client_port() { echo $((BASE_PORT + $1)); }
 raft_port() { echo $((BASE_PORT + 10 + $1)); }
 http_port() { echo $((BASE_PORT + 20 + $1)); }
+# Node 1 of the default cluster gets RocketMQ's usual 9876. Beyond the last port, 0 takes a free one.
+namesrv_port() { echo $((BASE_PORT + 165 + $1 > 65535 ? 0 : BASE_PORT + 165 + $1)); }
+rocketmq_broker_port() { echo $((BASE_PORT + 175 + $1 > 65535 ? 0 : BASE_PORT + 175 + $1)); }
 
 config_file() { echo "$DIR/n$1/node.properties"; }
 
@@ -30,6 +33,9 @@ node_config() {
   echo "client.port=$(client_port "$1")"
   echo "raft.port=$(raft_port "$1")"
   echo "http.port=$(http_port "$1")"
+  echo "rocketmq.namesrv.port=$(namesrv_port "$1")"
+  echo "rocketmq.broker.port=$(rocketmq_broker_port "$1")"
+  echo "rocketmq.port-fallback=true"
   # Small segments: a local cluster shares one disk among all its nodes.
   echo "log.segment.bytes=128MiB"
   [ "$NODES" -eq 1 ] || echo "cluster.initial=$initial"

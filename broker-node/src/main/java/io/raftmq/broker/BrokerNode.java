@@ -6,6 +6,7 @@ import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
@@ -17,6 +18,7 @@ import io.raftmq.store.state.StateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ public final class BrokerNode implements AutoCloseable {
     private final ClosingOrder closing = new ClosingOrder();
     private @Nullable NodeView view;
     private @Nullable AdminServer admin;
-    private @Nullable BrokerApi api;
+    private NodeAssembly.@Nullable Serving serving;
 
     /**
      * Creates a node without starting it.
@@ -95,7 +97,16 @@ public final class BrokerNode implements AutoCloseable {
 
     /** What this node's front ends call. */
     BrokerApi api() {
-        return Objects.requireNonNull(api, "the node has not started");
+        return serving().api();
+    }
+
+    /** The name server address for RocketMQ clients, as host:port; empty if the gateway is off. */
+    public Optional<String> rocketMqAddress() {
+        return Optional.ofNullable(serving().rocketMq()).map(RemotingGateway::nameServerAddress);
+    }
+
+    private NodeAssembly.Serving serving() {
+        return Objects.requireNonNull(serving, "the node has not started");
     }
 
     /** Transfers leadership, waiting at most {@code shutdown.transfer}, and stops. Acknowledged messages are kept. */
@@ -122,7 +133,7 @@ public final class BrokerNode implements AutoCloseable {
             admin.show(view);
             closing.add(admin); // a second time: it must close before the parts that it shows
         }
-        api = assembly.serve(network, storage, hosting);
+        serving = assembly.serve(network, storage, hosting);
         LOG.info("node {}: serves clients at {}:{}", config.nodeId(), config.advertisedHost(), port);
     }
 }

@@ -10,6 +10,9 @@ import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.common.GatewayPeers;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.FileSystemSpace;
 import io.raftmq.broker.host.PartitionHost;
@@ -46,6 +49,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a node's parts in phases, and registers each with the closing order. */
 final class NodeAssembly {
@@ -76,6 +80,9 @@ final class NodeAssembly {
 
     /** The hosted partitions, not started yet. */
     record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
+
+    /** What front ends call, and the RocketMQ gateway if it is on. */
+    record Serving(BrokerApi api, @Nullable RemotingGateway rocketMq) {}
 
     NodeAssembly(BrokerConfig config, DataDirectory directory, ClosingOrder closing) {
         this.config = config;
@@ -206,7 +213,7 @@ final class NodeAssembly {
     }
 
     /** Starts the replicas and the background checks, and serves requests from then on. */
-    BrokerApi serve(Network network, Storage storage, Hosting hosting) {
+    Serving serve(Network network, Storage storage, Hosting hosting) throws IOException {
         RaftStore store = storage.store();
         Access access = network.access();
         Dispatcher dispatcher = network.dispatcher();
@@ -221,14 +228,7 @@ final class NodeAssembly {
             store.scrubber()
                     .schedule(config.storage().scrubInterval(), config.storage().scrubRate());
         }
-        dispatcher.serve(Handlers.serving(
-                hosting.services(),
-                directory::identity,
-                access,
-                Map.of(ApiKey.FORWARD, new ForwardHandler(dispatcher, access))));
-        closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
-        closing.add(Handover.of(config, store, partitions), Handover::handOver);
-        return new RoutedApi(
+        BrokerApi api = new RoutedApi(
                 config.nodeId(),
                 dispatcher,
                 network.links(),
@@ -236,5 +236,20 @@ final class NodeAssembly {
                 network.server().memory(),
                 storage.meta()::image,
                 partitions::leaderHeard);
+        GatewayPeers peers = new GatewayPeers(network.links(), api::image);
+        GatewayServices services =
+                new GatewayServices(config, api, access, network.server(), network.links(), network.loops());
+        RemotingGateway rocketMq = config.rocketMq().isOn() ? new RemotingGateway(services, peers) : null;
+        dispatcher.serve(Handlers.serving(
+                hosting.services(),
+                directory::identity,
+                access,
+                Map.of(ApiKey.FORWARD, new ForwardHandler(dispatcher, access), ApiKey.GATEWAY, peers::handle)));
+        closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
+        closing.add(Handover.of(config, store, partitions), Handover::handOver);
+        if (rocketMq != null) {
+            closing.add(rocketMq).start();
+        }
+        return new Serving(api, rocketMq);
     }
 }

@@ -38,11 +38,80 @@ public record BrokerConfig(
         int loops,
         int featureLevel,
         Duration shutdownTransfer,
-        Optional<Path> logFile) {
+        Optional<Path> logFile,
+        RocketMq rocketMq) {
 
     public BrokerConfig {
         initialNodes = List.copyOf(initialNodes);
         joinFrom = Set.copyOf(joinFrom);
+    }
+
+    /** Without the RocketMQ gateway. */
+    public BrokerConfig(
+            int nodeId,
+            Path dataDir,
+            String listenHost,
+            int clientPort,
+            ClientTls clientTls,
+            int raftPort,
+            RaftTls raftTls,
+            Access access,
+            int httpPort,
+            String advertisedHost,
+            String rack,
+            List<NodeEndpoint> initialNodes,
+            Set<String> joinFrom,
+            Storage storage,
+            TopicDefaults topicDefaults,
+            Net net,
+            Limits limits,
+            int loops,
+            int featureLevel,
+            Duration shutdownTransfer,
+            Optional<Path> logFile) {
+        this(
+                nodeId,
+                dataDir,
+                listenHost,
+                clientPort,
+                clientTls,
+                raftPort,
+                raftTls,
+                access,
+                httpPort,
+                advertisedHost,
+                rack,
+                initialNodes,
+                joinFrom,
+                storage,
+                topicDefaults,
+                net,
+                limits,
+                loops,
+                featureLevel,
+                shutdownTransfer,
+                logFile,
+                RocketMqSettings.read(new SettingValues(Map.of(), Map.of())));
+    }
+
+    /**
+     * The gateway for RocketMQ's classic clients.
+     *
+     * @param nameServerPort -1 if the gateway is off
+     * @param sharedAddress host:port, or empty
+     */
+    public record RocketMq(
+            int nameServerPort,
+            int brokerPort,
+            boolean portFallback,
+            String clusterName,
+            String sharedAddress,
+            boolean secondBroker,
+            int maxPullMessages,
+            Duration drainTime) {
+        public boolean isOn() {
+            return nameServerPort >= 0;
+        }
     }
 
     /**
@@ -258,7 +327,8 @@ public record BrokerConfig(
                 values.integer(Setting.NODE_LOOPS),
                 values.integer(Setting.FEATURE_LEVEL),
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),
-                logFile.toString().isEmpty() ? Optional.empty() : Optional.of(logFile));
+                logFile.toString().isEmpty() ? Optional.empty() : Optional.of(logFile),
+                RocketMqSettings.read(values));
     }
 
     /** What one value alone cannot show. */

@@ -95,7 +95,7 @@ public final class Connection implements Caller {
     }
 
     /** Counts a request in; answers whether the node has memory for it. */
-    boolean take(int bytes) {
+    public boolean take(int bytes) {
         inFlight.incrementAndGet();
         inFlightBytes.addAndGet(bytes);
         settleReading();
@@ -103,7 +103,7 @@ public final class Connection implements Caller {
     }
 
     /** Writes the answer of a request of so many bytes; it counts until it has left. {@code lost} runs if it cannot. */
-    void write(Object answer, int requestBytes, Runnable lost) {
+    public void write(Object answer, int requestBytes, Runnable lost) {
         channel.writeAndFlush(answer).addListener((ChannelFutureListener) done -> {
             forget(requestBytes);
             if (!done.isSuccess()) {
@@ -114,7 +114,7 @@ public final class Connection implements Caller {
     }
 
     /** Counts a request out. */
-    void forget(int bytes) {
+    public void forget(int bytes) {
         inFlight.decrementAndGet();
         inFlightBytes.addAndGet(-bytes);
         memory.release(bytes);

@@ -1,12 +1,8 @@
 package io.raftmq.broker.net;
 
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.timeout.IdleState;
-import io.netty.handler.timeout.IdleStateEvent;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.BadFrameException;
@@ -95,30 +91,6 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
             int retryMs = frame.isSkipped() ? 0 : RETRY_WHEN_FULL_MS;
             call.fail(Failures.of(ErrorCode.BUSY, "the node's request memory is full; retry later", retryMs));
         }
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        connection.settleReading();
-        ctx.fireChannelWritabilityChanged();
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof IdleStateEvent idle && (isUnused(idle) || isUnread(ctx.channel(), idle))) {
-            counters.idleClosed.increment();
-            ctx.close();
-        }
-    }
-
-    private boolean isUnused(IdleStateEvent idle) {
-        return idle.state() == IdleState.READER_IDLE && connection.inFlight() == 0;
-    }
-
-    /** Whether the client took nothing of the answers that wait for it since the last such event; the first one does not tell. */
-    private static boolean isUnread(Channel channel, IdleStateEvent idle) {
-        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-        return idle.state() == IdleState.WRITER_IDLE && !idle.isFirst() && waiting != null && !waiting.isEmpty();
     }
 
     @Override

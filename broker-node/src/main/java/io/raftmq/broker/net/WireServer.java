@@ -11,6 +11,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.ErrorCode;
@@ -21,7 +22,10 @@ import io.raftmq.store.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The client port: listens, bounds connections and frames, and hands requests on. Thread-safe. */
 public final class WireServer implements AutoCloseable {
@@ -38,6 +42,8 @@ public final class WireServer implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final AnswerEncoder answers = new AnswerEncoder();
     private final FrameEncoder frames = new FrameEncoder();
+    private final EventLoops loops;
+    private final List<PortListener> others = new CopyOnWriteArrayList<>();
     private final Channel listener;
 
     /**
@@ -57,7 +63,22 @@ public final class WireServer implements AutoCloseable {
         this.limits = new ConnectionLimits(settings.maxConnections(), settings.maxConnectionsPerAddress());
         this.memory = new RequestMemory(settings.maxRequestMemory());
         this.arrivals = new ArrivalRoom(memory.bound(), System::nanoTime);
-        this.listener = bind(host, port, loops);
+        this.loops = loops;
+        this.listener = bind(host, port, "client.port", true, this::accept);
+    }
+
+    /**
+     * Binds a port for another protocol. It is closed with this server at the latest.
+     *
+     * @param setting names the port in the error message
+     * @throws IOException if the port cannot be bound
+     */
+    public PortListener listen(String host, int port, String setting, Protocol protocol) throws IOException {
+        ChannelGroup group = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+        PortListener other =
+                new PortListener(bind(host, port, setting, false, channel -> accept(channel, group, protocol)), group);
+        others.add(other);
+        return other;
     }
 
     /** The port it listens on. */
@@ -93,13 +114,16 @@ public final class WireServer implements AutoCloseable {
     @Override
     public void close() {
         stopListening();
+        others.forEach(PortListener::close);
         connections.close().awaitUninterruptibly();
     }
 
-    private Channel bind(String host, int port, EventLoops loops) throws IOException {
+    private Channel bind(String host, int port, String setting, boolean acceptNow, Consumer<SocketChannel> accept)
+            throws IOException {
         var bound = loops.listening()
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, acceptNow)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -107,14 +131,14 @@ public final class WireServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        accept(channel);
+                        accept.accept(channel);
                     }
                 })
                 .bind(host, port)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "cannot listen on " + host + ":" + port + " (client.port): "
+                    "cannot listen on " + host + ":" + port + " (" + setting + "): "
                             + bound.cause().getMessage(),
                     bound.cause());
         }
@@ -143,16 +167,44 @@ public final class WireServer implements AutoCloseable {
             channel.eventLoop().execute(() -> channel.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE));
             return;
         }
+        serve(
+                channel,
+                address,
+                connections,
+                handler,
+                (admitted, connection, arrival) -> admitted.pipeline()
+                        .addLast(
+                                new FrameDecoder(settings.maxFrameBytes(), arrival),
+                                new ConnectionHandler(handler, connection, counters)));
+    }
+
+    private void accept(SocketChannel channel, ChannelGroup group, Protocol protocol) {
+        InetSocketAddress remote = channel.remoteAddress();
+        // The connections that are reserved for nodes are of no use to another protocol.
+        if (remote == null
+                || !limits.admit(remote.getAddress(), address -> false).granted()) {
+            counters.refused.increment();
+            channel.close();
+            return;
+        }
+        tls.guardTaken(channel.pipeline());
+        serve(channel, remote.getAddress(), group, Call::abandon, protocol);
+    }
+
+    /** @param logins tells whether the connection has yet to log in before it may send large frames */
+    private void serve(
+            SocketChannel channel, InetAddress address, ChannelGroup group, RequestHandler logins, Protocol protocol) {
         channel.closeFuture().addListener(closed -> limits.leave(address));
-        connections.add(channel);
+        group.add(channel);
         Connection connection =
                 new Connection(channel, address, memory, settings.maxInFlight(), settings.maxInFlightBytes());
-        Arrival arrival = new Arrival(connection, handler, arrivals);
+        Arrival arrival = new Arrival(connection, logins, arrivals);
         channel.closeFuture().addListener(closed -> arrival.ended());
         long idle = settings.idleClose().toMillis();
         channel.pipeline()
-                .addLast(new IdleStateHandler(true, idle, idle, 0, TimeUnit.MILLISECONDS))
-                .addLast(new FrameDecoder(settings.maxFrameBytes(), arrival))
-                .addLast(new ConnectionHandler(handler, connection, counters));
+                .addLast(
+                        new IdleStateHandler(true, idle, idle, 0, TimeUnit.MILLISECONDS),
+                        new IdleCloser(connection, counters));
+        protocol.install(channel, connection, arrival);
     }
 }

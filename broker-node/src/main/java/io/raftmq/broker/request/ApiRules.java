@@ -99,7 +99,8 @@ final class ApiRules {
                 ApiKey.REGISTER_NODE,
                 ApiKey.NODE_HEARTBEAT,
                 ApiKey.REPORT_PARTITIONS,
-                ApiKey.FORWARD);
+                ApiKey.FORWARD,
+                ApiKey.GATEWAY);
     }
 
     private ApiRules() {}

@@ -32,6 +32,7 @@ final class RoutedCall<T> {
     private final long deadline;
     private final CompletableFuture<Response<T>> result = new CompletableFuture<>();
     private int failures;
+    private long firstFailureNanos;
 
     RoutedCall(RoutedApi api, Caller caller, Request<T> request, Runnable release) {
         this.api = api;
@@ -104,8 +105,12 @@ final class RoutedCall<T> {
                 : Replica.UNKNOWN_NODE;
         int delayMs =
                 hinted != Replica.UNKNOWN_NODE && failures == 0 ? 0 : Math.min(MAX_RETRY_MS, RETRY_MS * (failures + 1));
-        failures++;
-        boolean timeLeft = deadline - System.nanoTime() > TimeUnit.MILLISECONDS.toNanos(delayMs);
+        long now = System.nanoTime();
+        if (failures++ == 0) {
+            firstFailureNanos = now;
+        }
+        boolean timeLeft = deadline - now > TimeUnit.MILLISECONDS.toNanos(delayMs)
+                && now - firstFailureNanos < request.retryFor().toNanos();
         if (timeLeft && caller.isOpen() && isTransient(failure) && (request.repeatable() || !unknown)) {
             caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
             return;

@@ -16,6 +16,7 @@ import io.raftmq.client.wire.proto.RaftmqClaims;
 import io.raftmq.client.wire.proto.RaftmqDeadletter;
 import io.raftmq.client.wire.proto.RaftmqFilter;
 import io.raftmq.client.wire.proto.RaftmqForward;
+import io.raftmq.client.wire.proto.RaftmqGateway;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqRetry;
@@ -56,6 +57,7 @@ final class ProtobufSamples {
                         RaftmqRetry.getDescriptor(),
                         RaftmqScrub.getDescriptor(),
                         RaftmqForward.getDescriptor(),
+                        RaftmqGateway.getDescriptor(),
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqMeta.getDescriptor())

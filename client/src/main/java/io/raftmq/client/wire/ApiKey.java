@@ -61,7 +61,8 @@ public enum ApiKey {
     REGISTER_NODE(101),
     NODE_HEARTBEAT(102),
     REPORT_PARTITIONS(103),
-    FORWARD(104);
+    FORWARD(104),
+    GATEWAY(105);
 
     private static final ApiKey[] BY_ID = new ApiKey[256];
 
@@ -98,7 +99,7 @@ public enum ApiKey {
             ALTER_CLUSTER);
 
     private static final Set<ApiKey> BETWEEN_NODES =
-            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD);
+            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD, GATEWAY);
 
     private static final Set<ApiKey> FOR_PARTITION_LEADER = EnumSet.of(
             PRODUCE,

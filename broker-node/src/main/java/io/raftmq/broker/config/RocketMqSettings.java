@@ -1,0 +1,38 @@
+package io.raftmq.broker.config;
+
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads and checks the {@code rocketmq.*} settings. */
+final class RocketMqSettings {
+    private static final Pattern ADDRESS = Pattern.compile("[^\\s:,;]+:(\\d{1,5})");
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_-]{1,100}");
+    private static final int MAX_PORT = 65_535;
+
+    private RocketMqSettings() {}
+
+    static BrokerConfig.RocketMq read(SettingValues values) {
+        BrokerConfig.RocketMq settings = new BrokerConfig.RocketMq(
+                values.integer(Setting.ROCKETMQ_NAMESRV_PORT),
+                values.integer(Setting.ROCKETMQ_BROKER_PORT),
+                values.flag(Setting.ROCKETMQ_PORT_FALLBACK),
+                values.text(Setting.ROCKETMQ_CLUSTER_NAME),
+                values.text(Setting.ROCKETMQ_SHARED_ADDRESS),
+                values.flag(Setting.ROCKETMQ_SECOND_BROKER),
+                values.integer(Setting.ROCKETMQ_MAX_PULL_MESSAGES),
+                Duration.ofMillis(values.number(Setting.ROCKETMQ_DRAIN_TIME)));
+        Matcher address = ADDRESS.matcher(settings.sharedAddress());
+        if (!settings.sharedAddress().isEmpty()
+                && (!address.matches() || Integer.parseInt(address.group(1)) > MAX_PORT)) {
+            values.problem(Setting.ROCKETMQ_SHARED_ADDRESS, "'" + settings.sharedAddress() + "' is not host:port");
+        }
+        if (!NAME.matcher(settings.clusterName()).matches()) {
+            values.problem(Setting.ROCKETMQ_CLUSTER_NAME, "must be 1 to 100 letters, digits, '_' or '-'");
+        }
+        if (settings.nameServerPort() > 0 && settings.nameServerPort() == settings.brokerPort()) {
+            values.problem(Setting.ROCKETMQ_BROKER_PORT, "must differ from rocketmq.namesrv.port");
+        }
+        return settings;
+    }
+}

@@ -1,0 +1,37 @@
+package io.raftmq.broker.gateway.common;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.net.WireServer;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.store.EventLoops;
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+
+/** The parts of a node that a gateway may use. */
+public record GatewayServices(
+        BrokerConfig config, BrokerApi api, Access access, WireServer server, PeerLinks links, EventLoops loops) {
+    /** A caller with all permissions, for requests that a gateway makes on its own behalf. */
+    public Caller nodeCaller(EventExecutor loop) {
+        ClusterKey key = access.key();
+        return new LocalCaller(
+                loop,
+                InetAddress.getLoopbackAddress(),
+                () -> true,
+                key == null ? null : new Principal(ClusterKey.USER, key.verifier()));
+    }
+
+    /** Makes a request on the gateway's own behalf, from any thread. The result is completed on {@code loop}. */
+    public <T> CompletableFuture<Response<T>> callAsNode(EventExecutor loop, Request<T> request) {
+        return CompletableFuture.supplyAsync(() -> api.call(nodeCaller(loop), request), loop)
+                .thenCompose(call -> call);
+    }
+}

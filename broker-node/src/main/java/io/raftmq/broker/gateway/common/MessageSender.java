@@ -1,0 +1,69 @@
+package io.raftmq.broker.gateway.common;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Stores the messages of all gateway clients of this node. A message leaves at once if its partition has no batch in flight;
+ * otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
+ * stored once. Queued sends are bounded by the request memory that their callers hold. Thread-safe.
+ */
+public final class MessageSender {
+    private static final int SHARDS = 8;
+    private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
+
+    private final List<SendQueues> shards = new ArrayList<>();
+
+    public MessageSender(GatewayServices node) {
+        for (int i = 0; i < SHARDS; i++) {
+            shards.add(new SendQueues(node, node.loops().next()));
+        }
+    }
+
+    /** Completed on any event loop; fails with {@link CallFailedException}. */
+    public CompletableFuture<Send.Stored> send(Send send) {
+        int bytes;
+        try {
+            bytes = check(send);
+        } catch (CallFailedException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+        return shards.get(Math.floorMod(send.topic().uid() + send.partition(), SHARDS))
+                .add(send, bytes);
+    }
+
+    /** Refuses now what would later fail the other sends in the batch. Returns the encoded size. */
+    private static int check(Send send) {
+        Topic topic = send.topic();
+        if (send.partition() < 0 || send.partition() >= topic.partitions()) {
+            throw new CallFailedException(
+                    ErrorCode.UNKNOWN_PARTITION,
+                    "topic " + topic.name() + " has queues 0 to " + (topic.partitions() - 1) + ", not "
+                            + send.partition());
+        }
+        int total = 0;
+        for (MessageRecord message : send.messages()) {
+            int size = RecordBatchBuilder.sizeOf(message);
+            if (size > topic.config().maxMessageBytes()) {
+                throw new CallFailedException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "the message has " + size + " bytes with its properties, and topic " + topic.name() + " allows "
+                                + topic.config().maxMessageBytes() + "; raise the limit with raftmq topic alter");
+            }
+            if (message.deliverAtMs() != MessageRecord.UNSET
+                    && message.deliverAtMs() > System.currentTimeMillis() + MAX_DELAY_MS) {
+                throw new CallFailedException(
+                        ErrorCode.DELIVERY_TIME_TOO_FAR, "the message is due more than a year from now");
+            }
+            total += size;
+        }
+        return total;
+    }
+}

@@ -1,0 +1,6 @@
+package io.raftmq.broker.gateway.common;
+
+import java.util.concurrent.CompletableFuture;
+
+/** A send that waits for its batch, with its encoded size. */
+record PendingSend(Send send, int bytes, long queuedNanos, CompletableFuture<Send.Stored> result) {}

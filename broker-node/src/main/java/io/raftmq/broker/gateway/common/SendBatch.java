@@ -1,0 +1,110 @@
+package io.raftmq.broker.gateway.common;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.proto.KeyedResult;
+import io.raftmq.client.wire.proto.ProduceResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Sends to one partition that can share a record batch: the same kind, transaction terms, user and quota. */
+final class SendBatch {
+    private static final int MAX_BYTES = 512 << 10;
+    private static final int MAX_MESSAGES = 2_048;
+    /** Bodies this large are the ones that RocketMQ's producers compress. */
+    private static final int COMPRESS_FROM = 4 << 10;
+
+    private final List<PendingSend> sends = new ArrayList<>();
+    private int bytes;
+    private int messages;
+
+    private SendBatch() {}
+
+    /** Takes the first send and those after it that fit. Sends never overtake each other. */
+    static SendBatch take(ArrayDeque<PendingSend> queue, boolean byClient) {
+        SendBatch batch = new SendBatch();
+        do {
+            PendingSend next = queue.remove();
+            batch.sends.add(next);
+            batch.bytes += next.bytes();
+            batch.messages += next.send().messages().size();
+        } while (!queue.isEmpty() && batch.fits(queue.element(), byClient));
+        return batch;
+    }
+
+    Send first() {
+        return sends.get(0).send();
+    }
+
+    private boolean fits(PendingSend next, boolean byClient) {
+        Send first = first();
+        Send send = next.send();
+        return bytes + next.bytes()
+                        <= Math.min(MAX_BYTES, first.topic().config().maxMessageBytes())
+                && messages + send.messages().size() <= MAX_MESSAGES
+                && BatchKind.of(first.messages().get(0))
+                        == BatchKind.of(send.messages().get(0))
+                && Objects.equals(first.transaction(), send.transaction())
+                && Objects.equals(first.user(), send.user())
+                && (!byClient || first.clientId().equals(send.clientId()))
+                && !hasDedupeKey(first)
+                && !hasDedupeKey(send);
+    }
+
+    /** Such a send can be refused because of its key, so it travels alone. */
+    private static boolean hasDedupeKey(Send send) {
+        for (MessageRecord message : send.messages()) {
+            if (message.properties().containsKey(MessageRecord.DEDUPE_KEY)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    ByteBuffer encode(long producerId, int epoch) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT, bytes + 16 * messages);
+        ByteBuf batch;
+        try {
+            sends.forEach(pending -> pending.send().messages().forEach(builder::append));
+            batch = builder.buildUnstamped(
+                    bytes / messages >= COMPRESS_FROM ? BatchHeader.CODEC_LZ4 : BatchHeader.CODEC_NONE);
+        } catch (RuntimeException | Error e) {
+            builder.release();
+            throw e;
+        }
+        try {
+            RecordBatchBuilder.stamp(batch, producerId, epoch, 0);
+            return ByteBuffer.wrap(ByteBufUtil.getBytes(batch));
+        } finally {
+            batch.release();
+        }
+    }
+
+    void complete(ProduceResponse response) {
+        boolean held = BatchKind.of(first().messages().get(0)).isHeld();
+        long position = held ? response.getHeldId() : response.getBaseOffset();
+        for (PendingSend pending : sends) {
+            List<Long> positions = new ArrayList<>();
+            for (int i = 0; i < pending.send().messages().size(); i++) {
+                positions.add(response.getKeyedCount() == 0 ? position++ : position(response.getKeyed(i), held));
+            }
+            pending.result().complete(new Send.Stored(positions, held));
+        }
+    }
+
+    private static long position(KeyedResult result, boolean held) {
+        return held && result.getHeldId() != 0 ? result.getHeldId() : result.getOffset();
+    }
+
+    void fail(Throwable why) {
+        sends.forEach(pending -> pending.result().completeExceptionally(why));
+    }
+}

@@ -1,0 +1,144 @@
+package io.raftmq.broker.gateway.common;
+
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.InitProducerRequest;
+import io.raftmq.client.wire.proto.InitProducerResponse;
+import io.raftmq.client.wire.proto.ProduceRequest;
+import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.proto.QuotaKind;
+import io.raftmq.meta.model.PersistentMap;
+import io.raftmq.meta.model.Quota;
+import io.raftmq.store.GroupId;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiting sends of some partitions, with one batch in flight for each. Every batch has a new producer epoch and starts at
+ * sequence 0: a resend is recognized, a batch that was given up can never be stored after its successor, and an idle partition
+ * needs no state here. Owned by one event loop.
+ */
+final class SendQueues {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** How long a send waits for an election. RocketMQ's clients give up after 3 s, and need time to try another queue. */
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(2);
+
+    private final GatewayServices node;
+    private final EventLoop loop;
+    /** A partition is present while it has a batch in flight, or one is about to leave. */
+    private final Map<GroupId, ArrayDeque<PendingSend>> waiting = new HashMap<>();
+
+    private @Nullable CompletableFuture<Long> producerId;
+    private int epoch;
+
+    SendQueues(GatewayServices node, EventLoop loop) {
+        this.node = node;
+        this.loop = loop;
+    }
+
+    /** From any thread. */
+    CompletableFuture<Send.Stored> add(Send send, int bytes) {
+        PendingSend pending = new PendingSend(send, bytes, System.nanoTime(), new CompletableFuture<>());
+        GroupId partition = send.topic().group(send.partition());
+        loop.execute(() -> {
+            ArrayDeque<PendingSend> queue = waiting.get(partition);
+            if (queue == null) {
+                queue = new ArrayDeque<>();
+                waiting.put(partition, queue);
+                // After the sends that were read from the sockets in the same turn.
+                loop.execute(() -> sendNext(partition));
+            }
+            queue.add(pending);
+        });
+        return pending.result();
+    }
+
+    private void sendNext(GroupId partition) {
+        ArrayDeque<PendingSend> queue = Objects.requireNonNull(waiting.get(partition));
+        if (queue.isEmpty()) {
+            waiting.remove(partition);
+            return;
+        }
+        SendBatch batch = SendBatch.take(queue, hasClientQuotas());
+        var unused = producerId()
+                .thenCompose(id -> produce(partition, batch, id))
+                .whenComplete((response, thrown) -> {
+                    loop.execute(() -> sendNext(partition));
+                    if (thrown == null) {
+                        batch.complete(response.header());
+                    } else {
+                        batch.fail(Futures.cause(thrown));
+                        failOverdue(queue, Futures.cause(thrown));
+                    }
+                });
+    }
+
+    private CompletableFuture<Response<ProduceResponse>> produce(GroupId partition, SendBatch batch, long id) {
+        Send first = batch.first();
+        ProduceRequest.Builder header =
+                ProduceRequest.newBuilder().setTopicUid(partition.topicUid()).setPartition(partition.partition());
+        if (first.transaction() != null) {
+            header.setTransaction(first.transaction());
+        }
+        LocalCaller caller = new LocalCaller(loop, InetAddress.getLoopbackAddress(), () -> true, first.user());
+        caller.nameClient(first.clientId());
+        return node.api()
+                .call(
+                        caller,
+                        Request.of(ApiKey.PRODUCE, header.build(), ProduceResponse.parser())
+                                .withPayload(batch.encode(id, epoch++))
+                                .withTimeout(TIMEOUT)
+                                .retryingFor(ELECTION_WAIT)
+                                .asRepeatable());
+    }
+
+    /** The sends behind a batch that found no leader have waited for the same election. */
+    private static void failOverdue(ArrayDeque<PendingSend> queue, Throwable why) {
+        ErrorCode code = Futures.code(why);
+        if (code != ErrorCode.NOT_LEADER
+                && code != ErrorCode.NOT_READY
+                && code != ErrorCode.TIMED_OUT
+                && code != ErrorCode.NOT_META_LEADER) {
+            return;
+        }
+        long now = System.nanoTime();
+        while (!queue.isEmpty() && now - queue.element().queuedNanos() > ELECTION_WAIT.toNanos()) {
+            queue.remove()
+                    .result()
+                    .completeExceptionally(new CallFailedException(code, String.valueOf(why.getMessage())));
+        }
+    }
+
+    private CompletableFuture<Long> producerId() {
+        CompletableFuture<Long> id = producerId;
+        if (id == null || id.isCompletedExceptionally() || (id.isDone() && epoch == Integer.MAX_VALUE)) {
+            epoch = 0;
+            id = node.callAsNode(
+                            loop,
+                            Request.of(
+                                            ApiKey.INIT_PRODUCER,
+                                            InitProducerRequest.getDefaultInstance(),
+                                            InitProducerResponse.parser())
+                                    .asRepeatable())
+                    .thenApply(response -> response.header().getProducerId());
+            producerId = id;
+        }
+        return id;
+    }
+
+    private boolean hasClientQuotas() {
+        PersistentMap<String, Quota> quotas = node.api().image().quotas();
+        return !quotas.isEmpty() && quotas.values().stream().anyMatch(quota -> quota.kind() == QuotaKind.QUOTA_CLIENT);
+    }
+}

@@ -1,0 +1,45 @@
+package io.raftmq.broker.gateway.common;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.client.wire.ErrorCode;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Threads for work that is too long for an event loop, such as decompression. The queue is bounded. Thread-safe. */
+public final class Workers implements AutoCloseable {
+    private static final int THREADS = 2;
+    private static final int QUEUE = 8_192;
+
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            30,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE),
+            new DefaultThreadFactory("gateway-worker", true));
+
+    public Workers() {
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Runs the work and completes the result on {@code loop}; fails with BUSY if the queue is full. */
+    public <T> CompletableFuture<T> run(Supplier<T> work, Executor loop) {
+        try {
+            return CompletableFuture.supplyAsync(work, threads).whenCompleteAsync((result, thrown) -> {}, loop);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    new CallFailedException(ErrorCode.BUSY, "too many requests are waiting to be decoded"));
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,153 @@
+package io.raftmq.broker.gateway.remoting;
+
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.common.GatewayPeers;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.MessageSender;
+import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
+import io.raftmq.broker.gateway.remoting.cluster.ClientRelay;
+import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
+import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
+import io.raftmq.broker.gateway.remoting.consume.ConsumeHandlers;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.RouteHandler;
+import io.raftmq.broker.gateway.remoting.route.Routes;
+import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.broker.gateway.remoting.send.SendHandlers;
+import io.raftmq.broker.gateway.remoting.session.CommandDispatcher;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
+import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
+import io.raftmq.broker.gateway.remoting.session.RemotingProtocol;
+import io.raftmq.broker.net.PortListener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves RocketMQ's remoting protocol on two ports of this node: the name server's and the broker's. */
+public final class RemotingGateway implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
+    private static final long DRAIN_CHECK_MS = 100;
+
+    private final BrokerConfig.RocketMq settings;
+    private final GatewayCounters counters = new GatewayCounters();
+    private final CommandTable table = new CommandTable();
+    private final Workers workers = new Workers();
+    private final List<PortListener> listeners = new ArrayList<>();
+    private final GatewayContext context;
+    private volatile boolean open = true;
+
+    /**
+     * Binds the ports. Connections wait until {@link #start}.
+     *
+     * @throws IOException if a port cannot be bound
+     */
+    public RemotingGateway(GatewayServices node, GatewayPeers peers) throws IOException {
+        this.settings = node.config().rocketMq();
+        CommandDispatcher dispatcher = new CommandDispatcher(node, table, workers, counters);
+        int nameServerPort = listen(node, dispatcher, true);
+        int brokerPort = listen(node, dispatcher, false);
+        ClientDirectory clients = new ClientDirectory(node.config().nodeId());
+        GatewayNodes nodes = new GatewayNodes(node, peers, clients, nameServerPort, brokerPort);
+        StoredMessageWriter writer = new StoredMessageWriter(
+                storeHost(nodes.self()), settings.clusterName(), counters.omittedProperties()::increment);
+        context = new GatewayContext(
+                node,
+                peers,
+                nodes,
+                clients,
+                new ClientRelay(clients, nodes, peers),
+                new Routes(settings, node.api(), nodes),
+                new Topics(),
+                new MessageSender(node),
+                writer,
+                counters,
+                () -> open);
+        table.register(RouteHandler.CODE, new RouteHandler(context.routes(), context.topics(), settings.clusterName()));
+        SendHandlers.register(table, context);
+        ConsumeHandlers.register(table, context);
+    }
+
+    private int listen(GatewayServices node, CommandDispatcher dispatcher, boolean nameServer) throws IOException {
+        RemotingProtocol protocol =
+                new RemotingProtocol(dispatcher, counters, node.config().net().maxFrameBytes(), nameServer);
+        String host = node.config().listenHost();
+        String setting = nameServer ? "rocketmq.namesrv.port" : "rocketmq.broker.port";
+        PortListener listener;
+        try {
+            listener = node.server()
+                    .listen(host, nameServer ? settings.nameServerPort() : settings.brokerPort(), setting, protocol);
+        } catch (IOException taken) {
+            if (!settings.portFallback()) {
+                throw taken;
+            }
+            listener = node.server().listen(host, 0, setting, protocol);
+            LOG.warn("{}; using port {} instead", taken.getMessage(), listener.port());
+        }
+        listeners.add(listener);
+        return listener.port();
+    }
+
+    /** Message ids contain an IP address, to which clients connect when they look a message up. */
+    private InetSocketAddress storeHost(GatewayNodes.Gateway self) {
+        String address = settings.sharedAddress().isEmpty() ? self.brokerAddress() : settings.sharedAddress();
+        int colon = address.lastIndexOf(':');
+        InetSocketAddress resolved =
+                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        if (!resolved.isUnresolved()) {
+            return resolved;
+        }
+        LOG.warn(
+                "{} cannot be resolved; RocketMQ clients on other hosts cannot look messages up by offset id", address);
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), self.brokerPort());
+    }
+
+    /** Accepts connections from now on. */
+    public void start() {
+        listeners.forEach(PortListener::accept);
+        LOG.info(
+                "node {}: serves RocketMQ clients; name server address {}",
+                context.nodes().self().nodeId(),
+                nameServerAddress());
+    }
+
+    public String nameServerAddress() {
+        return context.nodes().self().nameServerAddress();
+    }
+
+    public String brokerAddress() {
+        return context.nodes().self().brokerAddress();
+    }
+
+    public GatewayCounters counters() {
+        return counters;
+    }
+
+    /** The request codes that have a handler. */
+    public Set<Integer> codes() {
+        return table.codes();
+    }
+
+    /** Leaves the routes, serves connected clients for up to {@code rocketmq.drain-time}, and closes their connections. */
+    @Override
+    public void close() {
+        context.nodes().leave();
+        long deadline = System.nanoTime() + settings.drainTime().toNanos();
+        try {
+            while (counters.connections().get() > 0 && System.nanoTime() - deadline < 0) {
+                Thread.sleep(DRAIN_CHECK_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        open = false;
+        listeners.forEach(PortListener::close);
+        context.nodes().close();
+        workers.close();
+    }
+}

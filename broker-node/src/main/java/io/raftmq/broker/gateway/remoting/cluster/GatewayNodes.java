@@ -1,0 +1,203 @@
+package io.raftmq.broker.gateway.remoting.cluster;
+
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.GatewayPeers;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.GatewayRequest;
+import io.raftmq.client.wire.proto.GatewayResponse;
+import io.raftmq.client.wire.proto.GatewayStatus;
+import io.raftmq.client.wire.proto.GatewayStatusRequest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The gateways of the cluster and whether they respond. Each node polls all others for their ports and client changes. A killed
+ * node is noticed within one poll, a frozen one within about a second. A false alarm costs little, since every node serves
+ * every request. Thread-safe.
+ */
+public final class GatewayNodes implements AutoCloseable {
+    private static final int POLL_MS = 250;
+    private static final int NODES_PER_POLL_INTERVAL = 8;
+    private static final long NO_GATEWAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final GatewayServices node;
+    private final GatewayPeers peers;
+    private final ClientDirectory clients;
+    private final EventLoop loop;
+    private final Map<Integer, Gateway> gateways = new ConcurrentSkipListMap<>();
+    /** Owned by {@link #loop}. */
+    private final Map<Integer, Polled> polled = new HashMap<>();
+
+    private volatile boolean heardFromAll;
+    private volatile boolean closed;
+
+    /** @param serving whether it responds and is not about to stop */
+    public record Gateway(int nodeId, String host, int nameServerPort, int brokerPort, boolean serving) {
+        public String nameServerAddress() {
+            return host + ":" + nameServerPort;
+        }
+
+        public String brokerAddress() {
+            return host + ":" + brokerPort;
+        }
+
+        Gateway notServing() {
+            return new Gateway(nodeId, host, nameServerPort, brokerPort, false);
+        }
+    }
+
+    private static final class Polled {
+        boolean inFlight;
+        boolean tried;
+        long notBeforeNanos = System.nanoTime();
+        long heardNanos = System.nanoTime();
+        long run;
+        long version;
+    }
+
+    public GatewayNodes(
+            GatewayServices node, GatewayPeers peers, ClientDirectory clients, int nameServerPort, int brokerPort) {
+        this.node = node;
+        this.peers = peers;
+        this.clients = clients;
+        this.loop = node.loops().next();
+        int id = node.config().nodeId();
+        gateways.put(id, new Gateway(id, node.config().advertisedHost(), nameServerPort, brokerPort, true));
+        peers.register(
+                GatewayRequest.KindCase.STATUS,
+                request -> CompletableFuture.completedFuture(status(request.getStatus())));
+        loop.execute(this::poll);
+    }
+
+    public Gateway self() {
+        return Objects.requireNonNull(gateways.get(node.config().nodeId()));
+    }
+
+    /** Every gateway that has responded since this node started, by node id; this one too. */
+    public List<Gateway> all() {
+        return List.copyOf(gateways.values());
+    }
+
+    public boolean isServing(int nodeId) {
+        Gateway gateway = gateways.get(nodeId);
+        return gateway != null && gateway.serving();
+    }
+
+    /** False just after the start, while a node has neither responded nor failed to. Member lists may be short until then. */
+    public boolean hasHeardFromAll() {
+        return heardFromAll;
+    }
+
+    /** Takes this node out of all routes. It still serves requests. */
+    public void leave() {
+        gateways.put(node.config().nodeId(), self().notServing());
+    }
+
+    private GatewayResponse status(GatewayStatusRequest request) {
+        Gateway self = self();
+        return GatewayResponse.newBuilder()
+                .setStatus(GatewayStatus.newBuilder()
+                        .setHost(self.host())
+                        .setNamesrvPort(self.nameServerPort())
+                        .setBrokerPort(self.brokerPort())
+                        .setLeaving(!self.serving())
+                        .setClients(clients.changesSince(request.getRun(), request.getVersion())))
+                .build();
+    }
+
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        Set<Integer> others = new HashSet<>(node.api().image().nodes().keySet());
+        others.remove(node.config().nodeId());
+        var unused = loop.schedule(
+                this::poll, POLL_MS * (1L + others.size() / NODES_PER_POLL_INTERVAL), TimeUnit.MILLISECONDS);
+        for (int removed : List.copyOf(polled.keySet())) {
+            if (!others.contains(removed)) {
+                polled.remove(removed);
+                gateways.remove(removed);
+                clients.forgetNode(removed);
+            }
+        }
+        others.forEach(id -> pollNode(id, polled.computeIfAbsent(id, key -> new Polled())));
+        noteProgress();
+        clients.expire();
+    }
+
+    private void pollNode(int id, Polled state) {
+        if (state.inFlight || System.nanoTime() - state.notBeforeNanos < 0) {
+            return;
+        }
+        state.inFlight = true;
+        GatewayRequest request = GatewayRequest.newBuilder()
+                .setStatus(GatewayStatusRequest.newBuilder().setRun(state.run).setVersion(state.version))
+                .build();
+        var unused = peers.call(id, request, TIMEOUT)
+                .whenCompleteAsync(
+                        (response, thrown) -> {
+                            state.inFlight = false;
+                            state.tried = true;
+                            if (polled.get(id) != state) {
+                                return;
+                            }
+                            if (thrown == null) {
+                                heard(id, state, response.getStatus());
+                            } else {
+                                missed(id, state, Futures.code(thrown) == ErrorCode.UNKNOWN_API);
+                            }
+                            noteProgress();
+                        },
+                        loop);
+    }
+
+    private void heard(int id, Polled state, GatewayStatus status) {
+        gateways.put(
+                id,
+                new Gateway(
+                        id, status.getHost(), status.getNamesrvPort(), status.getBrokerPort(), !status.getLeaving()));
+        state.heardNanos = System.nanoTime();
+        state.run = status.getClients().getRun();
+        state.version = status.getClients().getVersion();
+        clients.apply(id, status.getClients());
+    }
+
+    private void missed(int id, Polled state, boolean hasNoGateway) {
+        gateways.computeIfPresent(id, (key, gateway) -> gateway.notServing());
+        if (hasNoGateway) {
+            state.notBeforeNanos = System.nanoTime() + NO_GATEWAY_NANOS;
+        }
+        if (state.run != 0 && System.nanoTime() - state.heardNanos > grace().toNanos()) {
+            state.run = 0;
+            clients.forgetNode(id);
+        }
+    }
+
+    /**
+     * How long the clients of a dead node stay members. Consumers normally send heartbeats to every node. Behind a shared address
+     * they reach only one, and appear at another with their next heartbeat, within 30 s.
+     */
+    private Duration grace() {
+        return Duration.ofSeconds(node.config().rocketMq().sharedAddress().isEmpty() ? 10 : 35);
+    }
+
+    private void noteProgress() {
+        heardFromAll = heardFromAll || polled.values().stream().allMatch(state -> state.tried);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

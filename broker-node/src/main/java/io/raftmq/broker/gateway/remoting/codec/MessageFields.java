@@ -1,0 +1,135 @@
+package io.raftmq.broker.gateway.remoting.codec;
+
+import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.MessageRecord;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Maps RocketMQ's message properties to the fields of a stored message and back, so that clients of both kinds see their own. */
+public final class MessageFields {
+    public static final String TAGS = "TAGS";
+    public static final String KEYS = "KEYS";
+    public static final String UNIQ_KEY = "UNIQ_KEY";
+    public static final String SHARDING_KEY = "__SHARDINGKEY";
+    public static final String DELAY = "DELAY";
+    public static final String TRANSACTION = "TRAN_MSG";
+
+    /** Transport flags, and what a broker adds on delivery and a client may send back. */
+    private static final List<String> NOT_STORED =
+            List.of("WAIT", TRANSACTION, "CLUSTER", "MSG_REGION", "TRACE_ON", "MIN_OFFSET", "MAX_OFFSET");
+
+    private static final int[] LEVEL_SECONDS = {
+        1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
+    };
+    private static final long FAR_AHEAD = Long.MAX_VALUE / 4_000;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private MessageFields() {}
+
+    /**
+     * What a send request says about all of its messages.
+     *
+     * @param bornHost the producer's address and port
+     * @param half whether they wait for the end of a transaction, which makes delays void
+     */
+    public record Envelope(long bornMs, String bornHost, int reconsumeTimes, boolean half) {}
+
+    /** @throws RefusedException if a delay property is not a number */
+    public static MessageRecord toRecord(SentMessage sent, Envelope envelope, long nowMs) {
+        Map<String, String> properties = new LinkedHashMap<>(sent.properties());
+        NOT_STORED.forEach(properties::remove);
+        int level = envelope.half() ? 0 : (int) Math.max(0, Math.min(LEVEL_SECONDS.length, number(properties, DELAY)));
+        long deliverAt = envelope.half() ? MessageRecord.UNSET : deliveryTime(properties, level, nowMs);
+        String tag = properties.remove(TAGS);
+        List<String> keys = takeKeys(properties);
+        String messageGroup = properties.remove(SHARDING_KEY);
+        String uniqueId = properties.remove(UNIQ_KEY);
+        return new MessageRecord(
+                envelope.half() ? MessageRecord.HALF : 0,
+                envelope.bornMs(),
+                sent.body(),
+                tag,
+                keys,
+                messageGroup,
+                uniqueId,
+                properties,
+                sent.flag(),
+                envelope.bornHost(),
+                deliverAt,
+                level,
+                0,
+                null,
+                Math.max(0, envelope.reconsumeTimes()),
+                MessageRecord.UNSET);
+    }
+
+    /** The indexed keys. The property stays if they do not add up to its text. */
+    private static List<String> takeKeys(Map<String, String> properties) {
+        String text = properties.get(KEYS);
+        if (text == null) {
+            return List.of();
+        }
+        List<String> keys = Arrays.stream(text.split(" ", -1))
+                .filter(key -> !key.isEmpty())
+                .distinct()
+                .limit(BatchIndex.MAX_KEYS)
+                .toList();
+        if (String.join(" ", keys).equals(text)) {
+            properties.remove(KEYS);
+        }
+        return keys;
+    }
+
+    /** A delay level takes precedence over the timer properties. */
+    private static long deliveryTime(Map<String, String> properties, int level, long nowMs) {
+        long at;
+        if (level > 0) {
+            at = nowMs + LEVEL_SECONDS[level - 1] * 1_000L;
+        } else if (properties.containsKey("TIMER_DELAY_SEC")) {
+            at = nowMs + number(properties, "TIMER_DELAY_SEC") * 1_000;
+        } else if (properties.containsKey("TIMER_DELAY_MS")) {
+            at = nowMs + number(properties, "TIMER_DELAY_MS");
+        } else {
+            at = number(properties, "TIMER_DELIVER_MS");
+        }
+        return at > nowMs ? at : MessageRecord.UNSET;
+    }
+
+    /** 0 if absent; limited so that arithmetic on it cannot overflow. */
+    private static long number(Map<String, String> properties, String name) {
+        String text = properties.getOrDefault(name, "0");
+        try {
+            return Math.max(-FAR_AHEAD, Math.min(FAR_AHEAD, Long.parseLong(text)));
+        } catch (NumberFormatException e) {
+            throw new RefusedException(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "the property " + name + " is not a number: " + RefusedException.quote(text));
+        }
+    }
+
+    /** The properties that a RocketMQ client sees, its own first; a new, mutable map. */
+    public static Map<String, String> toProperties(MessageRecord message, long topicUid, int partition, long offset) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        String uniqueId = message.uniqueId();
+        properties.put(UNIQ_KEY, uniqueId != null ? uniqueId : placeAsUniqueKey(topicUid, partition, offset));
+        if (message.tag() != null) {
+            properties.put(TAGS, message.tag());
+        }
+        if (!message.keys().isEmpty()) {
+            properties.put(KEYS, message.properties().getOrDefault(KEYS, String.join(" ", message.keys())));
+        }
+        if (message.messageGroup() != null) {
+            properties.put(SHARDING_KEY, message.messageGroup());
+        }
+        message.properties().forEach(properties::putIfAbsent);
+        return properties;
+    }
+
+    /** The id of a native message that has none: 8 bytes topic uid, 2 partition, 6 offset. */
+    private static String placeAsUniqueKey(long topicUid, int partition, long offset) {
+        return HEX.toHexDigits(topicUid) + HEX.toHexDigits((short) partition) + HEX.toHexDigits(offset, 12);
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftmq.broker.gateway.remoting.codec;
+
+import java.net.InetSocketAddress;
+import java.util.HexFormat;
+
+/**
+ * What RocketMQ calls a commit log offset. Some requests name a message by it alone, so it packs the message's place into 63
+ * bits: held (1), the low bits of the topic's uid (14), the partition (14), and the low bits of the offset or held id (34). It
+ * needs no table and is the same on every node.
+ *
+ * @param held whether {@code positionBits} are of a held id, as for a timed or half message that was just sent
+ */
+public record OffsetId(boolean held, int topicBits, int partition, long positionBits) {
+    private static final int POSITION_BITS = 34;
+    private static final int FIELD_BITS = 14;
+    private static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
+    private static final int FIELD_MASK = (1 << FIELD_BITS) - 1;
+    private static final long HELD = 1L << 62;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    public static OffsetId of(long topicUid, int partition, long position, boolean held) {
+        return new OffsetId(held, (int) (topicUid & FIELD_MASK), partition, position & POSITION_MASK);
+    }
+
+    public static OffsetId unpack(long packed) {
+        return new OffsetId(
+                (packed & HELD) != 0,
+                (int) (packed >>> (POSITION_BITS + FIELD_BITS)) & FIELD_MASK,
+                (int) (packed >>> POSITION_BITS) & FIELD_MASK,
+                packed & POSITION_MASK);
+    }
+
+    public long pack() {
+        return (held ? HELD : 0)
+                | (long) topicBits << (POSITION_BITS + FIELD_BITS)
+                | (long) partition << POSITION_BITS
+                | positionBits;
+    }
+
+    /** Uids are consecutive, so two topics match only if 16,384 others were created between them. */
+    public boolean mayBeOf(long topicUid) {
+        return (topicUid & FIELD_MASK) == topicBits;
+    }
+
+    /** The highest position below {@code end} that has these low bits; negative if there is none. */
+    public long position(long end) {
+        long last = end - 1;
+        return last - ((last - positionBits) & POSITION_MASK);
+    }
+
+    /** The offset message id: the broker's address and port, then the packed value, in hexadecimal. */
+    public String messageId(InetSocketAddress broker) {
+        return HEX.formatHex(broker.getAddress().getAddress())
+                + HEX.toHexDigits(broker.getPort())
+                + HEX.toHexDigits(pack());
+    }
+}

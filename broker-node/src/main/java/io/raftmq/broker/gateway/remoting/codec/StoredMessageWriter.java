@@ -1,0 +1,123 @@
+package io.raftmq.broker.gateway.remoting.codec;
+
+import io.netty.util.NetUtil;
+import io.raftmq.client.wire.MessageRecord;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/** Writes messages in the form that RocketMQ stores and delivers them. Bodies are never compressed. Thread-safe. */
+public final class StoredMessageWriter {
+    private static final int MAGIC = 0xDAA320A7;
+    private static final int BORN_HOST_V6 = 16;
+    private static final int STORE_HOST_V6 = 32;
+    /** Everything but the two addresses, the body, the topic and the properties. */
+    private static final int FIXED_BYTES = 83;
+
+    private final InetSocketAddress broker;
+    private final String cluster;
+    private final Runnable propertyOmitted;
+
+    /** @param broker this node's broker port, resolved; clients connect there to look a message up by its id */
+    public StoredMessageWriter(InetSocketAddress broker, String cluster, Runnable propertyOmitted) {
+        this.broker = broker;
+        this.cluster = cluster;
+        this.propertyOmitted = propertyOmitted;
+    }
+
+    /**
+     * Where a message is.
+     *
+     * @param topic as the client names it
+     * @param position its offset, or its held id
+     */
+    public record Place(String topic, long topicUid, int partition, long position, boolean held) {
+        public OffsetId id() {
+            return OffsetId.of(topicUid, partition, position, held);
+        }
+    }
+
+    public InetSocketAddress broker() {
+        return broker;
+    }
+
+    public byte[] write(Place place, long storeTimeMs, MessageRecord message) {
+        Map<String, String> properties =
+                MessageFields.toProperties(message, place.topicUid(), place.partition(), place.position());
+        // Request-reply needs the first; clients trace only messages that have the other two.
+        properties.put("CLUSTER", cluster);
+        properties.put("MSG_REGION", "DefaultRegion");
+        properties.put("TRACE_ON", "true");
+        byte[] text = PropertyText.write(properties, propertyOmitted);
+        byte[] topic = place.topic().getBytes(StandardCharsets.UTF_8);
+        byte[] body = message.body();
+        byte[] storeAddress = broker.getAddress().getAddress();
+        BornHost born = BornHost.parse(message.bornHost());
+        CRC32 crc = new CRC32();
+        crc.update(body);
+        int size = FIXED_BYTES + born.address().length + storeAddress.length + body.length + topic.length + text.length;
+        return ByteBuffer.allocate(size)
+                .putInt(size)
+                .putInt(MAGIC)
+                .putInt((int) crc.getValue() & Integer.MAX_VALUE)
+                .putInt(place.partition())
+                .putInt(message.flag())
+                .putLong(place.position())
+                .putLong(place.id().pack())
+                .putInt((born.address().length > 4 ? BORN_HOST_V6 : 0) | (storeAddress.length > 4 ? STORE_HOST_V6 : 0))
+                .putLong(message.bornMs())
+                .put(born.address())
+                .putInt(born.port())
+                .putLong(storeTimeMs)
+                .put(storeAddress)
+                .putInt(broker.getPort())
+                .putInt(message.reconsumeTimes())
+                .putLong(0)
+                .putInt(body.length)
+                .put(body)
+                .put((byte) topic.length)
+                .put(topic)
+                .putShort((short) text.length)
+                .put(text)
+                .array();
+    }
+
+    /** One body of several messages. */
+    public static byte[] concat(List<byte[]> messages) {
+        ByteBuffer all = ByteBuffer.allocate(
+                messages.stream().mapToInt(message -> message.length).sum());
+        messages.forEach(all::put);
+        return all.array();
+    }
+
+    /** A stored born host is {@code address:port}, or a native producer's address or host name. Names are not resolved. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record BornHost(byte[] address, int port) {
+        static BornHost parse(@Nullable String text) {
+            if (text == null) {
+                return new BornHost(new byte[4], 0);
+            }
+            int colon = text.lastIndexOf(':');
+            byte[] address = colon < 0 ? null : NetUtil.createByteArrayFromIpAddressString(text.substring(0, colon));
+            int port = address == null ? -1 : port(text.substring(colon + 1));
+            if (address != null && port >= 0) {
+                return new BornHost(address, port);
+            }
+            byte[] whole = NetUtil.createByteArrayFromIpAddressString(text);
+            return new BornHost(whole == null ? new byte[4] : whole, 0);
+        }
+
+        private static int port(String text) {
+            try {
+                int port = Integer.parseInt(text);
+                return port <= 0xFFFF ? port : -1;
+            } catch (NumberFormatException e) {
+                return -1;
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.meta.model.Topic;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Messages from one fetch in RocketMQ's form, and where the queue stood. Immutable.
+ *
+ * @param nextOffset where to continue after all of them; messages in between did not pass the filter
+ */
+record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long maxOffset) {
+    /** No more of a fetch is encoded; a compressed batch can be far larger than the bytes that were requested. */
+    private static final int MAX_BYTES = 1 << 20;
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Encoded(long offset, byte[] bytes) {}
+
+    static Fetched of(
+            Response<FetchResponse> response, Topic topic, int partition, long from, StoredMessageWriter writer) {
+        FetchResponse header = response.header();
+        String name = TopicNames.toClient(topic.name());
+        List<Encoded> messages = new ArrayList<>();
+        long[] bytes = {0};
+        StoredRecord.decode(header.getBatchesList(), response.payload(), record -> {
+            if (record.offset() >= from) {
+                var place = new StoredMessageWriter.Place(name, topic.uid(), partition, record.offset(), false);
+                byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
+                messages.add(new Encoded(record.offset(), encoded));
+                bytes[0] += encoded.length;
+            }
+            return bytes[0] < MAX_BYTES;
+        });
+        long afterLast =
+                messages.isEmpty() ? from : messages.get(messages.size() - 1).offset() + 1;
+        long next = bytes[0] < MAX_BYTES ? Math.max(afterLast, header.getNextOffset()) : afterLast;
+        return new Fetched(messages, next, header.getLogStartOffset(), header.getEndOffset());
+    }
+
+    /** How many messages fit a response; at least one if there is any. */
+    int fitting(int maxMessages, int maxBytes) {
+        int count = 0;
+        long bytes = 0;
+        while (count < Math.min(maxMessages, messages.size())) {
+            bytes += messages.get(count).bytes().length;
+            if (count > 0 && bytes > maxBytes) {
+                break;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    Fetched first(int count) {
+        return count == messages.size()
+                ? this
+                : new Fetched(messages.subList(0, count), messages.get(count).offset(), minOffset, maxOffset);
+    }
+
+    Fetched after(int count) {
+        return new Fetched(List.copyOf(messages.subList(count, messages.size())), nextOffset, minOffset, maxOffset);
+    }
+
+    long bytes() {
+        return messages.stream().mapToLong(message -> message.bytes().length).sum();
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftmq.broker.gateway.remoting.route;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.session.CommandHandler;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.meta.model.Topic;
+import java.util.concurrent.CompletableFuture;
+
+/** GET_ROUTEINFO_BY_TOPIC. */
+public final class RouteHandler implements CommandHandler {
+    public static final int CODE = 105;
+
+    private final Routes routes;
+    private final Topics topics;
+    private final String cluster;
+
+    public RouteHandler(Routes routes, Topics topics, String cluster) {
+        this.routes = routes;
+        this.topics = topics;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public CompletableFuture<Command> handle(Exchange exchange) {
+        return queues(exchange, exchange.request().text("topic"))
+                .thenApply(queues -> exchange.request()
+                        .success()
+                        .withBody(JsonBody.write(routes.route(exchange.connection(), queues))));
+    }
+
+    private CompletableFuture<Integer> queues(Exchange exchange, String topic) {
+        if (topic.equals(TopicNames.AUTO_CREATE) && exchange.image().settings().autoCreateTopics()) {
+            return CompletableFuture.completedFuture(Topics.AUTO_CREATE_QUEUES);
+        }
+        if (TopicNames.isImplicit(topic) || topic.equals(cluster) || topic.equals(cluster + "_REPLY_TOPIC")) {
+            return CompletableFuture.completedFuture(
+                    exchange.image().topic(topic).map(Topic::partitions).orElse(1));
+        }
+        if (!exchange.maySee(TopicNames.toNative(topic))) {
+            throw Topics.missing(topic);
+        }
+        return topics.require(exchange, topic).thenApply(Topic::partitions);
+    }
+}

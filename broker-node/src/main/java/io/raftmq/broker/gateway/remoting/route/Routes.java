@@ -1,0 +1,120 @@
+package io.raftmq.broker.gateway.remoting.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
+import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes.Gateway;
+import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.session.ClientConnection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Presents the cluster as RocketMQ brokers. A queue id is a partition, and every node serves every queue, so a queue's identity
+ * never changes.
+ *
+ * <p>A client retries a failed send only on another broker name. So a cluster has two: {@link #BROKER} with all queues, and
+ * {@link #SECOND_BROKER} with the same queues for writing only, at another node's name server port. A selector then sees each
+ * partition twice, and still maps a key to the same one, since {@code (hash % 2n) % n == hash % n}.
+ */
+public final class Routes {
+    public static final String BROKER = "raftmq";
+    public static final String SECOND_BROKER = "raftmq-2";
+
+    private static final int READ_WRITE = 6;
+    private static final int WRITE = 2;
+    private static final int MASTER = 0;
+
+    private final BrokerConfig.RocketMq settings;
+    private final BrokerApi api;
+    private final GatewayNodes nodes;
+
+    public Routes(BrokerConfig.RocketMq settings, BrokerApi api, GatewayNodes nodes) {
+        this.settings = settings;
+        this.api = api;
+        this.nodes = nodes;
+    }
+
+    /** The body of a route response. */
+    public ObjectNode route(ClientConnection client, int queues) {
+        ObjectNode route = JsonBody.object();
+        ArrayNode brokers = route.putArray("brokerDatas").addAll(brokers(client));
+        route.putObject("filterServerTable");
+        ArrayNode queueDatas = route.putArray("queueDatas");
+        queueDatas.add(queues(BROKER, READ_WRITE, queues, queues));
+        if (brokers.size() > 1) {
+            queueDatas.add(queues(SECOND_BROKER, WRITE, 0, queues));
+        }
+        return route;
+    }
+
+    /** The brokers and their addresses. A client keeps one address table for all topics, so it depends only on the connection. */
+    public List<ObjectNode> brokers(ClientConnection client) {
+        if (!settings.sharedAddress().isEmpty()) {
+            return List.of(broker(BROKER, Map.of(MASTER, settings.sharedAddress())));
+        }
+        if (api.image().nodes().size() == 1) {
+            return List.of(broker(BROKER, Map.of(MASTER, nodes.self().brokerAddress())));
+        }
+        List<Gateway> all = nodes.all();
+        List<Gateway> preferred = preferred(all, client);
+        Map<Integer, String> addresses = new TreeMap<>();
+        addresses.put(MASTER, preferred.get(0).brokerAddress());
+        all.forEach(gateway ->
+                addresses.put(gateway.nodeId(), (gateway.serving() ? gateway : preferred.get(0)).brokerAddress()));
+        ObjectNode main = broker(BROKER, addresses);
+        return settings.secondBroker()
+                ? List.of(
+                        main,
+                        broker(
+                                SECOND_BROKER,
+                                Map.of(
+                                        MASTER,
+                                        preferred.get(1 % preferred.size()).nameServerAddress())))
+                : List.of(main);
+    }
+
+    /** The broker id that a consumer should pull a partition from: its leader's, which saves forwarding. */
+    public int pullFrom(long topicUid, int partition) {
+        int leader = api.leaderOf(topicUid, partition);
+        boolean listed =
+                settings.sharedAddress().isEmpty() && api.image().nodes().size() > 1 && nodes.isServing(leader);
+        return listed ? leader : MASTER;
+    }
+
+    /** Serving gateways, this one last: if it froze, it would block both the sends and the route requests that lead elsewhere. */
+    private List<Gateway> preferred(List<Gateway> all, ClientConnection client) {
+        Gateway self = nodes.self();
+        List<Gateway> order = new ArrayList<>(all);
+        order.removeIf(gateway -> !gateway.serving() || gateway.nodeId() == self.nodeId());
+        // Ports are often all even or all odd.
+        Collections.rotate(order, client.address().hashCode() * 0x9E3779B1 >>> 16);
+        if (self.serving() || order.isEmpty()) {
+            order.add(self);
+        }
+        return order;
+    }
+
+    private ObjectNode broker(String name, Map<Integer, String> addresses) {
+        ObjectNode broker = JsonBody.object();
+        ObjectNode byId = broker.putObject("brokerAddrs");
+        addresses.forEach((id, address) -> byId.put(id.toString(), address));
+        return broker.put("brokerName", name)
+                .put("cluster", settings.clusterName())
+                .put("enableActingMaster", false);
+    }
+
+    private static ObjectNode queues(String broker, int permission, int read, int write) {
+        return JsonBody.object()
+                .put("brokerName", broker)
+                .put("perm", permission)
+                .put("readQueueNums", read)
+                .put("topicSysFlag", 0)
+                .put("writeQueueNums", write);
+    }
+}

@@ -1,0 +1,113 @@
+package io.raftmq.broker.gateway.remoting.send;
+
+import io.raftmq.broker.gateway.common.Send;
+import io.raftmq.broker.gateway.remoting.codec.BodyCompression;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.broker.gateway.remoting.codec.OffsetId;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.SentMessage;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.broker.gateway.remoting.session.CommandHandler;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.meta.model.Topic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** SEND_MESSAGE in its three forms. The response is sent once the messages are committed by their partition's quorum. */
+final class SendHandler implements CommandHandler {
+    private final GatewayContext context;
+
+    SendHandler(GatewayContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public CompletableFuture<Command> handle(Exchange exchange) {
+        SendHeader header = SendHeader.read(exchange.request());
+        exchange.requireSend(TopicNames.toNative(header.topic()));
+        return context.topics()
+                .findOrCreate(exchange, header.topic(), header.defaultQueues())
+                .thenCompose(topic ->
+                        body(exchange, header, topic).thenCompose(body -> store(exchange, header, topic, body)));
+    }
+
+    /** Bodies are stored decompressed, so that native clients and filters can read them. */
+    private static CompletableFuture<byte[]> body(Exchange exchange, SendHeader header, Topic topic) {
+        byte[] body = exchange.request().body();
+        if (!BodyCompression.isCompressed(header.sysFlag())) {
+            return CompletableFuture.completedFuture(body);
+        }
+        return exchange.offLoop(() -> {
+            byte[] plain = BodyCompression.decompress(header.sysFlag(), body, Topics.maxBodyBytes(topic));
+            exchange.reserve(plain.length);
+            return plain;
+        });
+    }
+
+    private CompletableFuture<Command> store(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
+        int partition =
+                header.queueId() < 0 ? ThreadLocalRandom.current().nextInt(topic.partitions()) : header.queueId();
+        Send send = new Send(
+                topic,
+                partition,
+                records(exchange, header, topic, body),
+                null,
+                exchange.user(),
+                exchange.connection().clientId());
+        return context.sender().send(send).thenApply(stored -> response(exchange.request(), header, send, stored));
+    }
+
+    private static List<MessageRecord> records(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
+        List<SentMessage> sent = header.batch()
+                ? SentMessage.readBatch(body)
+                : List.of(new SentMessage(header.flag(), body, header.properties()));
+        var envelope = new MessageFields.Envelope(
+                header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), false);
+        long now = System.currentTimeMillis();
+        List<MessageRecord> records = new ArrayList<>(sent.size());
+        for (SentMessage message : sent) {
+            if (message.body().length > Topics.maxBodyBytes(topic)) {
+                throw new RefusedException(
+                        ResponseCode.MESSAGE_ILLEGAL,
+                        "the body has " + message.body().length + " bytes, and topic " + header.topic() + " allows "
+                                + Topics.maxBodyBytes(topic));
+            }
+            MessageRecord record = MessageFields.toRecord(message, envelope, now);
+            if (header.batch() && BatchKind.of(record).isHeld()) {
+                throw new RefusedException(ResponseCode.MESSAGE_ILLEGAL, "a batch cannot contain delayed messages");
+            }
+            records.add(record);
+        }
+        return records;
+    }
+
+    private Command response(Command request, SendHeader header, Send send, Send.Stored stored) {
+        StringJoiner ids = new StringJoiner(",");
+        for (long position : stored.positions()) {
+            ids.add(OffsetId.of(send.topic().uid(), send.partition(), position, stored.held())
+                    .messageId(context.writer().broker()));
+        }
+        Map<String, String> fields = new HashMap<>();
+        fields.put("msgId", ids.toString());
+        fields.put("queueId", Integer.toString(send.partition()));
+        fields.put("queueOffset", stored.positions().get(0).toString());
+        fields.put("MSG_REGION", "DefaultRegion");
+        fields.put("TRACE_ON", "true");
+        String uniqueKey = header.properties().get(MessageFields.UNIQ_KEY);
+        if (uniqueKey != null) {
+            fields.put(header.batch() ? "batchUniqId" : "transactionId", uniqueKey);
+        }
+        return request.success().withFields(fields);
+    }
+}

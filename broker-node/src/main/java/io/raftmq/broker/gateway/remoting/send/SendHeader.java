@@ -1,0 +1,42 @@
+package io.raftmq.broker.gateway.remoting.send;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.PropertyText;
+import java.util.Map;
+
+/** The fields of a send request, which have long names in the first version and one letter in the second. */
+record SendHeader(
+        String producerGroup,
+        String topic,
+        int defaultQueues,
+        int queueId,
+        int sysFlag,
+        long bornMs,
+        int flag,
+        Map<String, String> properties,
+        int reconsumeTimes,
+        int maxReconsumeTimes,
+        boolean batch) {
+    static final int SEND_MESSAGE = 10;
+    static final int SEND_MESSAGE_V2 = 310;
+    static final int SEND_BATCH_MESSAGE = 320;
+
+    private static final int DEFAULT_QUEUES = 4;
+    private static final int DEFAULT_MAX_RECONSUME_TIMES = 16;
+
+    static SendHeader read(Command request) {
+        boolean letters = !request.fields().containsKey("topic");
+        return new SendHeader(
+                request.text(letters ? "a" : "producerGroup", ""),
+                request.text(letters ? "b" : "topic"),
+                request.integer(letters ? "d" : "defaultTopicQueueNums", DEFAULT_QUEUES),
+                request.integer(letters ? "e" : "queueId"),
+                request.integer(letters ? "f" : "sysFlag", 0),
+                request.number(letters ? "g" : "bornTimestamp"),
+                request.integer(letters ? "h" : "flag", 0),
+                PropertyText.read(request.text(letters ? "i" : "properties", "")),
+                request.integer(letters ? "j" : "reconsumeTimes", 0),
+                request.integer(letters ? "l" : "maxReconsumeTimes", DEFAULT_MAX_RECONSUME_TIMES),
+                request.code() == SEND_BATCH_MESSAGE || request.isTrue(letters ? "m" : "batch"));
+    }
+}

@@ -1,0 +1,141 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.net.Connection;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The connection of a RocketMQ client. Thread-safe; its state belongs to its event loop. */
+public final class ClientConnection {
+    private static final int MAX_AWAITED = 64;
+
+    private final Channel channel;
+    private final Connection limits;
+    private final boolean nameServerPort;
+    private final InetSocketAddress remote;
+    private final String address;
+    private final AtomicInteger lastOpaque = new AtomicInteger();
+    private final Map<Integer, CompletableFuture<Command>> awaited = new ConcurrentHashMap<>();
+
+    ClientConnection(Channel channel, Connection limits, boolean nameServerPort) {
+        this.channel = channel;
+        this.limits = limits;
+        this.nameServerPort = nameServerPort;
+        this.remote = (InetSocketAddress) channel.remoteAddress();
+        this.address = remote.getAddress().getHostAddress() + ":" + remote.getPort();
+    }
+
+    public EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    public InetSocketAddress remote() {
+        return remote;
+    }
+
+    /** The client's address and port as text. */
+    public String address() {
+        return address;
+    }
+
+    /** Whether it came to the name server port, which also serves as the second broker of routes. */
+    public boolean isNameServerPort() {
+        return nameServerPort;
+    }
+
+    public boolean isOpen() {
+        return channel.isActive();
+    }
+
+    /** Whether the client reads its responses so slowly that no large ones should be added. */
+    public boolean isBehind() {
+        return limits.isBehind();
+    }
+
+    /** The id from its last heartbeat; empty before the first. */
+    public String clientId() {
+        return limits.clientId();
+    }
+
+    public void nameClient(String id) {
+        limits.nameClient(id);
+    }
+
+    /** Runs on the event loop once the connection has closed. */
+    public void onClose(Runnable task) {
+        channel.closeFuture().addListener(closed -> task.run());
+    }
+
+    /** Sends a request that needs no response. It is dropped if the client is not reading. */
+    public boolean sendOneWay(Command request) {
+        if (!isOpen() || isBehind()) {
+            return false;
+        }
+        var unused = channel.writeAndFlush(frame(request.numbered(lastOpaque.incrementAndGet(), true)));
+        return true;
+    }
+
+    /** Sends a request; fails with {@link RefusedException} if the client does not respond in time. */
+    public CompletableFuture<Command> send(Command request, Duration timeout) {
+        if (!isOpen() || isBehind() || awaited.size() >= MAX_AWAITED) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(ResponseCode.SYSTEM_BUSY, "the client at " + address + " is not responding"));
+        }
+        int opaque = lastOpaque.incrementAndGet();
+        CompletableFuture<Command> response = new CompletableFuture<>();
+        awaited.put(opaque, response);
+        var alarm = loop().schedule(
+                        () -> response.completeExceptionally(new RefusedException(
+                                ResponseCode.CONSUME_TIMEOUT,
+                                "the client at " + address + " did not respond within " + timeout.toMillis() + " ms")),
+                        timeout.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        var unused = channel.writeAndFlush(frame(request.numbered(opaque, false)));
+        return response.whenComplete((done, thrown) -> {
+            awaited.remove(opaque);
+            alarm.cancel(false);
+        });
+    }
+
+    void responded(Command response) {
+        CompletableFuture<Command> waiting = awaited.get(response.opaque());
+        if (waiting != null) {
+            waiting.complete(response);
+        }
+    }
+
+    /** Counts a request against the connection's and the node's limits; false if the node's memory is full. */
+    boolean take(int bytes) {
+        return limits.take(bytes);
+    }
+
+    /** Ends a request that was counted with {@link #take}. */
+    void finish(Command request, Command response, int bytes) {
+        if (request.isOneWay()) {
+            limits.forget(bytes);
+        } else {
+            limits.write(frame(response), bytes, () -> {});
+        }
+    }
+
+    private static ByteBuf frame(Command command) {
+        return Unpooled.wrappedBuffer(CommandCodec.head(command), command.body());
+    }
+
+    @Override
+    public String toString() {
+        return address;
+    }
+}

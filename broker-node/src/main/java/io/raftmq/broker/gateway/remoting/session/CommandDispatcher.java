@@ -1,0 +1,74 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.concurrent.CompletableFuture;
+
+/** Takes each request through the node's limits and authentication to its handler, and sends exactly one response. */
+public final class CommandDispatcher {
+    private static final int OVERHEAD = 1_024;
+
+    private final GatewayServices node;
+    private final CommandTable table;
+    private final Workers workers;
+    private final GatewayCounters counters;
+    private final Authenticator authenticator;
+
+    public CommandDispatcher(GatewayServices node, CommandTable table, Workers workers, GatewayCounters counters) {
+        this.node = node;
+        this.table = table;
+        this.workers = workers;
+        this.counters = counters;
+        this.authenticator = new Authenticator(node.access());
+    }
+
+    void dispatch(ClientConnection connection, CommandDecoder.Arrived arrived) {
+        Command request = arrived.command();
+        // A header is held as strings, which take more than its bytes.
+        int bytes = OVERHEAD + 2 * arrived.bytes() - request.body().length;
+        counters.requests().increment();
+        RefusedException refusal = connection.take(bytes) ? arrived.refusal() : Refusals.memoryFull();
+        CompletableFuture<Command> response =
+                refusal == null ? serve(connection, request) : CompletableFuture.failedFuture(refusal);
+        var unused = response.whenComplete((done, thrown) -> {
+            if (thrown != null) {
+                counters.refused().increment();
+            }
+            connection.finish(request, thrown == null ? done : Refusals.response(request, thrown), bytes);
+        });
+    }
+
+    private CompletableFuture<Command> serve(ClientConnection connection, Command request) {
+        Exchange exchange;
+        CommandHandler handler;
+        try {
+            requireFeatureLevel();
+            exchange = new Exchange(node, workers, connection, request, authenticator.authenticate(request));
+            handler = table.handler(request.code());
+        } catch (RefusedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        if (handler == null) {
+            return CompletableFuture.failedFuture(new RefusedException(
+                    ResponseCode.NOT_SUPPORTED, "RaftMQ does not support request code " + request.code()));
+        }
+        return CompletableFuture.completedFuture(exchange)
+                .thenCompose(handler::handle)
+                .whenComplete((done, thrown) -> exchange.release());
+    }
+
+    private void requireFeatureLevel() {
+        int level = node.api().image().featureLevel();
+        if (level < FeatureLevel.INTEGRITY) {
+            throw new RefusedException(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "RocketMQ clients need feature level " + FeatureLevel.INTEGRITY + ", and this cluster has " + level
+                            + ": upgrade all nodes, then run raftmq cluster alter --feature-level "
+                            + FeatureLevel.INTEGRITY);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The handler of each request code. Filled before the gateway's ports open. */
+public final class CommandTable {
+    private final Map<Integer, CommandHandler> handlers = new HashMap<>();
+
+    public void register(int code, CommandHandler handler) {
+        if (handlers.put(code, handler) != null) {
+            throw new IllegalArgumentException("request code " + code + " has two handlers");
+        }
+    }
+
+    public Set<Integer> codes() {
+        return Collections.unmodifiableSet(handlers.keySet());
+    }
+
+    @Nullable
+    CommandHandler handler(int code) {
+        return handlers.get(code);
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One request being served, with its user's permissions. Use it on the connection's event loop, where all its futures complete. */
+public final class Exchange {
+    private final GatewayServices node;
+    private final Workers workers;
+    private final ClientConnection connection;
+    private final Command request;
+    private final @Nullable Principal user;
+    private final AtomicLong reserved = new AtomicLong();
+
+    Exchange(
+            GatewayServices node,
+            Workers workers,
+            ClientConnection connection,
+            Command request,
+            @Nullable Principal user) {
+        this.node = node;
+        this.workers = workers;
+        this.connection = connection;
+        this.request = request;
+        this.user = user;
+    }
+
+    public Command request() {
+        return request;
+    }
+
+    public ClientConnection connection() {
+        return connection;
+    }
+
+    /** Null for an anonymous client, which exists only where the node requires no authentication. */
+    public @Nullable Principal user() {
+        return user;
+    }
+
+    public MetadataImage image() {
+        return node.api().image();
+    }
+
+    /** Makes a native request with the client's permissions and quotas. */
+    public <T> CompletableFuture<Response<T>> call(Request<T> nativeRequest) {
+        LocalCaller caller = new LocalCaller(
+                connection.loop(),
+                connection.remote().getAddress(),
+                () -> connection.isOpen() || request.isOneWay(),
+                user);
+        caller.nameClient(connection.clientId());
+        return node.api().call(caller, nativeRequest);
+    }
+
+    /** Makes a native request with all permissions. The handler has checked what the client needs for it. */
+    public <T> CompletableFuture<Response<T>> callAsNode(Request<T> nativeRequest) {
+        return node.api().call(node.nodeCaller(connection.loop()), nativeRequest);
+    }
+
+    /** Runs long work off the event loop. */
+    public <T> CompletableFuture<T> offLoop(Supplier<T> work) {
+        return workers.run(work, connection.loop());
+    }
+
+    /** Continues on the connection's event loop after a future that completes elsewhere. */
+    public <T> CompletableFuture<T> onLoop(CompletableFuture<T> future) {
+        return future.whenCompleteAsync((result, thrown) -> {}, connection.loop());
+    }
+
+    public CompletableFuture<@Nullable Void> after(int ms) {
+        CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
+        var unused = connection.loop().schedule(() -> due.complete(null), ms, TimeUnit.MILLISECONDS);
+        return due;
+    }
+
+    /**
+     * Counts more bytes against the node's request memory until the request is answered. From any thread.
+     *
+     * @throws RefusedException if the memory is full
+     */
+    public void reserve(long bytes) {
+        reserved.addAndGet(bytes);
+        if (!node.server().memory().take(bytes)) {
+            throw Refusals.memoryFull();
+        }
+    }
+
+    void release() {
+        node.server().memory().release(reserved.getAndSet(0));
+    }
+
+    /** Whether the user may know of a topic. Topics here and below have their native names. */
+    public boolean maySee(String topic) {
+        return has(rights -> rights.maySee(topic));
+    }
+
+    public void requireSend(String topic) {
+        require(rights -> rights.maySendTo(topic), "send to topic", topic, "--send");
+    }
+
+    public void requireReceive(String topic) {
+        require(rights -> rights.mayReceiveFrom(topic), "receive from topic", topic, "--receive");
+    }
+
+    public void requireGroup(String group) {
+        require(rights -> rights.mayBe(group), "act as group", group, "--group");
+    }
+
+    public void requireAdministrator() {
+        require(Rights::isAdministrator, "send request", Integer.toString(request.code()), "--administrator");
+    }
+
+    private void require(Predicate<Rights> needed, String action, String name, String grant) {
+        if (user != null && !has(needed)) {
+            throw new RefusedException(
+                    ResponseCode.NO_PERMISSION,
+                    "user " + user.name() + " may not " + action + " " + RefusedException.quote(name)
+                            + "; an administrator can allow it with raftmq user alter " + user.name() + " " + grant);
+        }
+    }
+
+    private boolean has(Predicate<Rights> needed) {
+        if (user == null) {
+            return true;
+        }
+        Rights rights = user.in(image());
+        return rights != null && needed.test(rights);
+    }
+}

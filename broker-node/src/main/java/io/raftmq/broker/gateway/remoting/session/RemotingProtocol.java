@@ -1,0 +1,75 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.raftmq.broker.net.Connection;
+import io.raftmq.broker.net.Protocol;
+import io.raftmq.client.wire.FrameDecoder;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets up the connections of one of the gateway's two ports. */
+public final class RemotingProtocol implements Protocol {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotingProtocol.class);
+    private static final int FLUSH_AFTER = 256;
+
+    private final CommandDispatcher dispatcher;
+    private final GatewayCounters counters;
+    private final int maxFrameBytes;
+    private final boolean nameServerPort;
+
+    public RemotingProtocol(
+            CommandDispatcher dispatcher, GatewayCounters counters, int maxFrameBytes, boolean nameServerPort) {
+        this.dispatcher = dispatcher;
+        this.counters = counters;
+        this.maxFrameBytes = maxFrameBytes;
+        this.nameServerPort = nameServerPort;
+    }
+
+    @Override
+    public void install(SocketChannel channel, Connection limits, FrameDecoder.Arrivals arrivals) {
+        // A killed process then resets its connections. Clients before 5.1.1 do not notice an orderly close, and would
+        // wait
+        // for their requests to time out.
+        channel.config().setSoLinger(0);
+        ClientConnection connection = new ClientConnection(channel, limits, nameServerPort);
+        counters.connections().incrementAndGet();
+        connection.onClose(counters.connections()::decrementAndGet);
+        channel.pipeline()
+                .addLast(
+                        new FlushConsolidationHandler(FLUSH_AFTER, true),
+                        new CommandDecoder(maxFrameBytes, arrivals),
+                        new Inbound(connection));
+    }
+
+    private final class Inbound extends SimpleChannelInboundHandler<CommandDecoder.Arrived> {
+        private final ClientConnection connection;
+
+        Inbound(ClientConnection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, CommandDecoder.Arrived arrived) {
+            if (arrived.command().isResponse()) {
+                connection.responded(arrived.command());
+            } else {
+                dispatcher.dispatch(connection, arrived);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            // Without a readable header there is no request to respond to. Anybody can cause this, so it is only
+            // counted.
+            if (!(cause instanceof IOException)) {
+                counters.malformed().increment();
+            }
+            LOG.debug("RocketMQ connection {} closed: {}", connection, cause.toString());
+            ctx.close();
+        }
+    }
+}

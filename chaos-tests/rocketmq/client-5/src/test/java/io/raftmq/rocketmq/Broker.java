@@ -1,0 +1,160 @@
+package io.raftmq.rocketmq;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The cluster under test. All tests of a run share one, with {@code -Drocketmq.nodes} nodes (default 3). With
+ * {@code -Drocketmq.external=127.0.0.1:PORT} they use a real RocketMQ at that name server address instead.
+ */
+public final class Broker implements AutoCloseable {
+    private static final String EXTERNAL = System.getProperty("rocketmq.external", "");
+    private static final Path DEPLOY =
+            Path.of(System.getProperty("raftmq.deploy")).toAbsolutePath().normalize();
+    private static final Path WORK = Path.of("target", "rocketmq").toAbsolutePath();
+
+    private static Broker shared;
+
+    private final Path dir;
+    private final String status;
+
+    static {
+        // Without a name server address a client asks a host on the internet for one.
+        System.setProperty("rocketmq.namesrv.addr", "127.0.0.1:1");
+        System.setProperty("rocketmq.namesrv.domain", "127.0.0.1:1");
+        System.setProperty("rocketmq.client.logRoot", WORK.resolve("client").toString());
+        System.setProperty("rocketmq.log.root", WORK.resolve("client").toString());
+        System.setProperty(
+                "rocketmq.client.localOffsetStoreDir", WORK.resolve("offsets").toString());
+    }
+
+    private Broker() {
+        dir = null;
+        status = "\"namesrv\":\"" + EXTERNAL + "\"";
+    }
+
+    private Broker(String name, int nodes, String... settings) {
+        dir = WORK.resolve(name);
+        if (Files.exists(dir.resolve("cluster.conf"))) {
+            cluster("wipe");
+        }
+        List<String> start = new ArrayList<>(List.of(
+                "start",
+                "--nodes",
+                "" + nodes,
+                "--base-port",
+                "" + freeBasePort(),
+                "--set",
+                "log.segment.bytes=32MiB"));
+        for (String setting : settings) {
+            start.addAll(List.of("--set", setting));
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        cluster(start.toArray(String[]::new));
+        status = cluster("status", "--json");
+    }
+
+    public static synchronized Broker shared() {
+        if (shared == null) {
+            shared = isRaftMq() ? new Broker("shared", Integer.getInteger("rocketmq.nodes", 3)) : new Broker();
+        }
+        return shared;
+    }
+
+    /** A RaftMQ cluster for one test class, with settings as KEY=VALUE. */
+    public static Broker start(String name, int nodes, String... settings) {
+        return new Broker(name, nodes, settings);
+    }
+
+    /** False against a real RocketMQ, where tests of intended differences expect its behaviour or are skipped. */
+    public static boolean isRaftMq() {
+        return EXTERNAL.isEmpty();
+    }
+
+    public String nameServers() {
+        return String.join(";", values("namesrv"));
+    }
+
+    /** The addresses for native clients. */
+    public String bootstrap() {
+        return String.join(",", values("client"));
+    }
+
+    /** A text field of every node in the cluster's status. */
+    public List<String> values(String key) {
+        return Pattern.compile("\"" + key + "\":\"([^\"]*)\"")
+                .matcher(status)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    /** The jars of the broker and the native client. */
+    public static Path lib() {
+        return DEPLOY.resolve("target/lib");
+    }
+
+    /** Runs a verb of deploy/cluster and returns its output. */
+    public String cluster(String... arguments) {
+        return run("cluster", List.of(arguments), List.of("--dir", dir.toString()));
+    }
+
+    /** Runs the raftmq command and returns its output. */
+    public String raftmq(String... arguments) {
+        return run("raftmq", List.of("--bootstrap", bootstrap()), List.of(arguments));
+    }
+
+    @Override
+    public void close() {
+        if (dir != null) {
+            cluster("stop");
+        }
+    }
+
+    private static String run(String script, List<String> first, List<String> second) {
+        List<String> command = new ArrayList<>(List.of(DEPLOY.resolve(script).toString()));
+        command.addAll(first);
+        command.addAll(second);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("RAFTMQ_NO_BUILD", "yes");
+        builder.environment().put("RAFTMQ_START_SECONDS", "240");
+        builder.environment().putIfAbsent("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1");
+        try {
+            Process process = builder.start();
+            String output =
+                    new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+            if (process.onExit().join().exitValue() != 0) {
+                throw new AssertionError(command + " failed:\n" + output);
+            }
+            return output;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Below the range from which the system takes ports for outgoing connections. */
+    private static int freeBasePort() {
+        int first = (int) (ProcessHandle.current().pid() % 40);
+        return IntStream.range(first, first + 40)
+                .map(slot -> 12_000 + slot % 40 * 200)
+                .filter(base -> IntStream.of(1, 2, 3, 11, 12, 13, 21, 22, 23).allMatch(offset -> isFree(base + offset)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftmq</groupId>
+    <artifactId>raftmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>rocketmq-tests</artifactId>
+  <packaging>pom</packaging>
+  <name>RaftMQ RocketMQ tests</name>
+  <description>RocketMQ's own clients against a cluster started by deploy/cluster. Each module has its client's own class path.</description>
+
+  <modules>
+    <module>client-5</module>
+    <module>client-4</module>
+  </modules>
+
+  <properties>
+    <!-- RocketMQ's dependencies do not meet the broker's rules. -->
+    <enforcer.skip>true</enforcer.skip>
+    <!-- These modules are not part of the first tier, so the profile "prebuilt" does not apply to them. -->
+    <spotless.check.skip>false</spotless.check.skip>
+    <test.surefire.skip>${skipTests}</test.surefire.skip>
+    <test.tags />
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
+  <dependencies>
+    <!-- Built first: its jars run the cluster. -->
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>deploy</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- To compile against. It runs in a class loader of its own, with its own Netty and Protobuf. -->
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <configuration>
+            <skip>false</skip>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <raftmq.deploy>${project.basedir}/../../../deploy</raftmq.deploy>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+</project>
