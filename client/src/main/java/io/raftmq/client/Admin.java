@@ -74,6 +74,8 @@ public interface Admin {
      * applies.
      *
      * @return the number resent, excluding any that were resent by a request whose response was lost
+     * @throws RaftMqException WRONG_GROUP_MODE for a queue-bound or exclusive group, which reads by offset. Its dead
+     *     letters are kept: consume {@code %DLQ%GROUP} with a shared group, or reset the group
      */
     long resendDeadLetters(String group, DeadLetterFilter filter);
 

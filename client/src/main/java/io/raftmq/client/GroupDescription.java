@@ -43,6 +43,7 @@ public record GroupDescription(
      * @param oldestOutstanding the offset of the oldest outstanding message, or -1 if there is none
      * @param filtered the number of messages that the group's filter dropped since the partition's current leader took
      *     over
+     * @param slowestMember in a broadcast group, the member whose offset this is, live or not; otherwise empty
      */
     public record Progress(
             TopicPartition partition,
@@ -51,7 +52,7 @@ public record GroupDescription(
             long endOffset,
             long outstanding,
             long oldestOutstanding,
-            long filtered) {
+            long filtered, String slowestMember) {
 
         /** Creates a progress record with {@code filtered} set to 0. */
         public Progress(
@@ -61,7 +62,7 @@ public record GroupDescription(
                 long endOffset,
                 long outstanding,
                 long oldestOutstanding) {
-            this(partition, offset, logStartOffset, endOffset, outstanding, oldestOutstanding, 0);
+            this(partition, offset, logStartOffset, endOffset, outstanding, oldestOutstanding, 0, "");
         }
 
         /** Returns the number of unconsumed messages, including outstanding ones. */

@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * flight, and joins a batch otherwise. When the buffer is full, sends block or fail according to
  * {@link ProducerOptions}.
  *
+ * <p>There is one exception to the order of sends. While an undecided transaction holds a message's dedupe key, only
+ * that send waits, and later ones overtake it. If one of them is in its message group, it fails with BUSY instead.
+ *
  * <p>Futures complete on the client's callback threads, in order per partition. Run long callbacks on your own
  * executor. A send may complete before {@link #sendAsync(Message)} returns; as with any {@link CompletableFuture}, a
  * callback then runs at once on the thread that adds it.
@@ -41,7 +44,8 @@ public interface Producer extends AutoCloseable {
     CompletableFuture<SendReceipt> sendAsync(Message message);
 
     /**
-     * Sends a message like {@link #sendAsync(Message)}, but does not report the outcome.
+     * Sends a message like {@link #sendAsync(Message)}, but does not report the outcome. Failures are logged, at most
+     * once in 30 s.
      *
      * @throws RaftMqException if the buffer is full or the producer is closed
      */

@@ -17,8 +17,9 @@ package io.raftmq.client;
  * message is committed every second, and before a partition moves, after waiting a few seconds for running listeners.
  * Messages after that offset are redelivered after a crash.
  *
- * <p>Those modes have no dead letter queue: the consumer retries a failed message itself, and skips it after
- * {@link PushConsumerOptions#attempts()}. A failing message blocks its message group and the commits, and at most
+ * <p>In those modes the consumer retries a failed message itself, and dead-letters it after
+ * {@link PushConsumerOptions#attempts()}. In a broadcast group, or below feature level 3, it logs and skips it instead.
+ * A failing message blocks its message group and the commits, and at most
  * {@link PushConsumerOptions#maxPendingMessages()} per partition are read from it onwards. While a listener exceeds
  * {@link PushConsumerOptions#maxProcessing()}, an exclusive or queue-bound member leaves the group, and others get its
  * partitions.
@@ -66,7 +67,8 @@ public interface PushConsumer extends AutoCloseable {
      *     listener had timed out
      * @param renewals leases renewed while a listener ran
      * @param overdue messages whose listener did not return within {@link PushConsumerOptions#maxProcessing()}
-     * @param passedOver messages skipped after their last attempt; always 0 in shared groups, which dead-letter them
+     * @param passedOver messages dead-lettered or skipped after their last attempt; always 0 in shared groups, where
+     *     the broker does that
      * @param pending messages received whose listener has not started
      */
     record Stats(

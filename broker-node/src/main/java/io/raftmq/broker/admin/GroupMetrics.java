@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Subscribers;
 import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.Assignment.Owner;
 import io.raftmq.meta.model.MetadataImage;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -79,7 +81,9 @@ final class GroupMetrics {
     private Map<String, Long> lags() {
         List<CompletableFuture<Map<String, Long>>> answers = node.partitions().all().stream()
                 .filter(partition -> partition.status().leads())
-                .map(GroupMetrics::ask)
+                .map(partition -> ask(
+                        partition,
+                        Subscribers.of(node.meta().image(), partition.id().topicUid())))
                 .toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, PATIENCE_MS, TimeUnit.MILLISECONDS)
@@ -91,10 +95,13 @@ final class GroupMetrics {
         return sums;
     }
 
-    private static CompletableFuture<Map<String, Long>> ask(PartitionRuntime partition) {
+    private static CompletableFuture<Map<String, Long>> ask(PartitionRuntime partition, Predicate<String> subscribes) {
         CompletableFuture<Map<String, Long>> answer = new CompletableFuture<>();
-        partition.whileLeading(
-                leader -> answer.complete(leader.machine().groups().lags()));
+        partition.whileLeading(leader -> {
+            Map<String, Long> lags = new TreeMap<>(leader.machine().groups().lags());
+            lags.replaceAll((group, lag) -> subscribes.test(group) ? lag : 0L);
+            answer.complete(lags);
+        });
         return answer;
     }
 

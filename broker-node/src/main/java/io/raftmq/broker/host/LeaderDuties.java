@@ -4,6 +4,7 @@ import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Subscribers;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.placement.LeaderBalance;
@@ -124,8 +125,12 @@ final class LeaderDuties {
                     .orElse(null);
             RaftGroup group = runtime.group();
             if (config != null && group != null) {
-                runtime.applyRetention(new Retention(
-                        config.retentionMs(), config.retentionBytes(), pressedBelow.getOrDefault(group.id(), 0L)));
+                runtime.applyRetention(
+                        new Retention(
+                                config.retentionMs(),
+                                config.retentionBytes(),
+                                pressedBelow.getOrDefault(group.id(), 0L)),
+                        Subscribers.of(image, runtime.id().topicUid()));
             }
         }
     }

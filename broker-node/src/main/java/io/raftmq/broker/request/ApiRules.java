@@ -5,6 +5,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AcquireRequest;
+import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
@@ -151,6 +152,11 @@ final class ApiRules {
         rule(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.AWAIT_ASSIGNMENT, AwaitAssignmentRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
+        group(
+                ApiKey.ADD_DEAD_LETTER,
+                AddDeadLetterRequest.parser(),
+                AddDeadLetterRequest::getTopicUid,
+                AddDeadLetterRequest::getGroup);
         group(ApiKey.ACQUIRE, AcquireRequest.parser(), AcquireRequest::getTopicUid, AcquireRequest::getGroup);
         group(
                 ApiKey.COMMIT_OFFSET,

@@ -24,13 +24,16 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.RaftGroup;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * What a request works with while this replica leads, for one term. Owned by the partition's loop, and only good for the
@@ -139,6 +142,17 @@ public final class LeaderContext {
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
     void applyRetention(Retention retention) {
         trim(retention);
+
+    void applyRetention(Retention retention, Predicate<String> subscribes) {
+        if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
+            trim.entry().whenSettled(outcome -> {
+                if (outcome == Outcome.APPLIED) {
+                    Map<String, Long> lost = new HashMap<>(trim.answer().skipped());
+                    lost.keySet().removeIf(subscribes.negate());
+                    services.counters().skipped().add(lost);
+                }
+            });
+        }
         leader().decideForgetProducers(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());

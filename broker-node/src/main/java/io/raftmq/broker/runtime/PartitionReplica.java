@@ -13,6 +13,7 @@ import io.raftmq.store.StateBatch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -229,14 +230,14 @@ final class PartitionReplica {
     }
 
     /** Lets go of what retention does not keep: decided by the leader, carried out by every replica for itself. */
-    void applyRetention(Retention retention) {
+    void applyRetention(Retention retention, Predicate<String> subscribes) {
         if (ended || group == null) {
             return;
         }
         if (leading != null) {
             leading.approach(
                     services.votersTimeMs().applyAsLong(group.membership().voters(), leading.nowMs()));
-            leading.applyRetention(retention);
+            leading.applyRetention(retention, subscribes);
         }
         cutLog(group);
     }

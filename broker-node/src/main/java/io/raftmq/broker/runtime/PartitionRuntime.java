@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,8 +210,8 @@ public final class PartitionRuntime implements GroupListener {
     }
 
     /** Lets go of what retention does not keep: decided by the leader, carried out by every replica for itself. */
-    public void applyRetention(Retention retention) {
-        mailbox.submit(() -> replica.applyRetention(retention));
+    public void applyRetention(Retention retention, Predicate<String> subscribes) {
+        mailbox.submit(() -> replica.applyRetention(retention, subscribes));
     }
 
     /** Takes care of leases that ran out and of old dead letters, if this replica leads; called about once a second. */

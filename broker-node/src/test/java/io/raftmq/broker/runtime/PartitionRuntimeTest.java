@@ -305,7 +305,7 @@ class PartitionRuntimeTest {
         runtime.onLeaderStart(1);
         storeTime();
         storeTime();
-        runtime.applyRetention(new Retention(-1, 0, 0));
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
         await(() -> group.open().size() == 1);
         assertThat(group.trimmedTo()).as("before it is committed").isZero();
         group.state().slow = late;
@@ -329,10 +329,10 @@ class PartitionRuntimeTest {
         });
         assertThat(bodies()).isEqualTo(needed + 1);
         storeTime();
-        runtime.applyRetention(new Retention(-1, 0, 0));
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
         await(() -> group.open().size() == 1);
         group.commitAll();
-        runtime.applyRetention(new Retention(-1, 0, 0));
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
         await(() -> {
             group.commitAll();
             return bodies() == needed;

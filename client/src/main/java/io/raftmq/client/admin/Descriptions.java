@@ -161,6 +161,7 @@ final class Descriptions {
                 answer.getEndOffset(),
                 shared ? answer.getShared().getOutstanding() : 0,
                 shared ? answer.getShared().getOldestOutstanding() : -1,
-                answer.getFiltered());
+                answer.getFiltered(),
+                answer.getSlowestMember());
     }
 }

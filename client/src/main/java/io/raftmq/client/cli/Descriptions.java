@@ -199,7 +199,9 @@ final class Descriptions {
                     "oldestOutstanding",
                     p.oldestOutstanding(),
                     "filtered",
-                    p.filtered()));
+                    p.filtered(),
+                    "slowestMember",
+                    p.slowestMember()));
         }
         long filtered =
                 progress.stream().mapToLong(GroupDescription.Progress::filtered).sum();
@@ -210,7 +212,7 @@ final class Descriptions {
                 + ", lag " + lag + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + text(group.settings());
         return Shown.of(
-                progress.isEmpty() ? text : text + "\n" + table,
+                progress.isEmpty() ? text : text + "\n" + table + SlowestMembers.note(group, progress),
                 Json.map(
                         "group",
                         group.group(),

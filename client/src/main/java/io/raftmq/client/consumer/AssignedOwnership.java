@@ -5,6 +5,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
@@ -32,6 +33,7 @@ final class AssignedOwnership implements Ownership {
 
     private record View(long version, Map<TopicPartition, OwnedPartition> owned) {}
 
+    private final RetryLog retries = new RetryLog(LOG);
     private final Membership membership;
     private final ClusterCalls cluster;
     private final ClientThreads threads;
@@ -103,7 +105,7 @@ final class AssignedOwnership implements Ownership {
         if (failure.code() == FailureCode.CLOSED) {
             return;
         }
-        LOG.debug("group {}: its assignment cannot be read: {}", membership.group(), failure.summary());
+        retries.failed("group " + membership.group() + ": cannot read its assignment, retrying", failure);
         threads.after(AFTER_FAILURE, this::ask);
     }
 

@@ -7,6 +7,7 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode.Retry;
@@ -74,6 +75,7 @@ final class LeaseCalls {
     private final Membership membership;
     private final StartPositions start;
     private final Ordering ordering;
+    private final RetryLog retries = new RetryLog(LOG);
     /** How well the last answer was compressed; the next receive asks for as much less. */
     private volatile double expansion = 1;
 
@@ -108,6 +110,14 @@ final class LeaseCalls {
 
     private LeaderCalls.@Nullable Tie tie(FailureCode whenGone) {
         return topicUid == ANY_TOPIC ? null : new LeaderCalls.Tie(topicUid, whenGone);
+    }
+
+    /** Logs a failed receive that the application is not told of. */
+    void skipped(TopicPartition partition, RequestException failure) {
+        retries.failed(
+                "group " + membership.group() + ": cannot receive from " + partition
+                        + ", continuing with the other partitions",
+                failure);
     }
 
     static long newCancelId() {

@@ -29,6 +29,7 @@ final class PartitionWork {
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
     private final PartitionReader reader;
+    private final ExhaustedMessages exhausted;
     private final PushConsumerOptions options;
     private final List<Duration> delays;
     private final BatchMessageListener listener;
@@ -52,6 +53,7 @@ final class PartitionWork {
      * @param onRoom called when there is room again after there was none
      */
     PartitionWork(
+            StreamPartition partition,
             PartitionReader reader,
             PushConsumerOptions options,
             List<Duration> delays,
@@ -61,6 +63,7 @@ final class PartitionWork {
             PushCounters counters,
             Runnable onRoom) {
         this.reader = reader;
+        this.exhausted = new ExhaustedMessages(options, partition, reader);
         this.options = options;
         this.delays = delays;
         this.listener = listening.listener();
@@ -171,16 +174,31 @@ final class PartitionWork {
         }
     }
 
+    /** The message is done once its dead letter is durable. A hand-over waits for that request as for a running listener. */
     private void passOver(ReadMessage message, Failure failure) {
-        counters.passedOver.increment();
-        LOG.warn(
-                "group {}: {} is skipped after attempt {}{}{}",
-                options.group(),
-                message.view(),
-                message.attempt(),
-                failure.note().isEmpty() ? "" : ": ",
-                Printable.line(failure.note()));
-        finish(message);
+        synchronized (this) {
+            message.returned();
+            running++;
+        }
+        var unused = exhausted
+                .dispose(message, failure)
+                .thenAccept(outcome -> {
+                    if (outcome == ExhaustedMessages.Outcome.DONE) {
+                        counters.passedOver.increment();
+                        finish(message);
+                    } else if (outcome == ExhaustedMessages.Outcome.RETRY) {
+                        threads.after(AFTER_FAILURE, () -> {
+                            if (!isStopped()) {
+                                passOver(message, failure);
+                            }
+                        });
+                    }
+                })
+                .whenComplete((nothing, thrown) -> ended());
+    }
+
+    private synchronized boolean isStopped() {
+        return stopped;
     }
 
     private void rest(ReadMessage message, Failure failure) {

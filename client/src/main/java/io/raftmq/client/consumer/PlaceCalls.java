@@ -9,6 +9,8 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.AcquireResponse;
+import io.raftmq.client.wire.proto.AddDeadLetterRequest;
+import io.raftmq.client.wire.proto.AddDeadLetterResponse;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CommitOffsetResponse;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
@@ -58,6 +60,10 @@ final class PlaceCalls {
         this.start = start;
         this.leaders = leaders;
         this.offsets = offsets;
+    }
+
+    String group() {
+        return group;
     }
 
     StreamMode mode() {
@@ -166,5 +172,23 @@ final class PlaceCalls {
         ReadFence.Builder fence =
                 ReadFence.newBuilder().setGroup(group).setEpoch(place.epoch()).setResets(place.resets());
         return mode == StreamMode.BROADCAST ? fence.setMember(member).build() : fence.build();
+    }
+
+    /** Adds a dead letter as the owner of the place; fenced as a commit is. */
+    CompletableFuture<?> deadLetter(Place place, AddDeadLetterRequest.Builder letter) {
+        letter.setGroup(group)
+                .setPartition(place.partition().partition())
+                .setEpoch(place.epoch())
+                .setResets(place.resets());
+        return leaders.call(new LeaderCalls.Ask<>(
+                place.partition().topic(),
+                tie(place.topicUid()),
+                place.partition().partition(),
+                ApiKey.ADD_DEAD_LETTER,
+                uid -> letter.setTopicUid(uid).build(),
+                AddDeadLetterResponse.parser(),
+                Duration.ZERO,
+                PATIENCE,
+                () -> true));
     }
 }

@@ -1,6 +1,7 @@
 package io.raftmq.client.consumer;
 
 import io.raftmq.client.MessageView;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A message that was read by offset, from its arrival until it is done with. Guarded by its {@link PartitionWork}. */
@@ -14,6 +15,7 @@ final class ReadMessage {
     private long calledNanos;
 
     private boolean told;
+    private long firstFailedNanos;
 
     /** @param lane what it must keep its order in, or null */
     ReadMessage(MessageView message, @Nullable String lane) {
@@ -61,7 +63,15 @@ final class ReadMessage {
         told = false;
     }
 
+    /** The time since its first attempt failed; 0 during the first attempt. */
+    long failingForMs() {
+        return attempt == 1 ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstFailedNanos);
+    }
+
     void tryAgain() {
+        if (attempt == 1) {
+            firstFailedNanos = System.nanoTime();
+        }
         attempt++;
     }
 

@@ -6,7 +6,8 @@ import io.raftmq.client.consumer.PlaceCalls.Place;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
-import io.raftmq.client.wire.ErrorCode.Retry;
+import io.raftmq.client.net.RetryLog;
+import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.OwnedPartition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ final class StreamPartition {
     private final LongConsumer onCommit;
     private final Runnable onChange;
     private final CommitAge age;
+    private final RetryLog retries = new RetryLog(LOG);
     private @Nullable Place place;
     private @Nullable PartitionReader reader;
     /** From which the application has its offsets. After a reset that is still the old one, until it has had something of the new. */
@@ -117,8 +119,8 @@ final class StreamPartition {
                 return;
             }
         }
-        if (failure.retry() == Retry.NEVER && failure.code() != FailureCode.POSITION_RESET) {
-            LOG.warn("{}: could not take ownership, retrying: {}", partition, failure.summary());
+        if (failure.code() != FailureCode.POSITION_RESET) {
+            retries.failed("group " + calls.group() + ": cannot start reading " + partition + ", retrying", failure);
         }
         threads.after(AGAIN_AFTER, this::take);
     }
@@ -220,6 +222,31 @@ final class StreamPartition {
         return done;
     }
 
+    /**
+     * Moves a message that {@code by} has read to the group's dead letter queue. Completes with false if the partition was lost or
+     * reset since; the message is then read again by whoever continues.
+     */
+    synchronized CompletableFuture<Boolean> deadLetter(PartitionReader by, AddDeadLetterRequest.Builder letter) {
+        Place mine = place;
+        if (mine == null || reader != by) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return calls.deadLetter(mine, letter)
+                .handle((answer, thrown) -> thrown == null || notAdded(mine, RequestException.of(thrown)));
+    }
+
+    private synchronized boolean notAdded(Place mine, RequestException failure) {
+        if (failure.code() == FailureCode.FENCED) {
+            lost = true;
+            onChange.run();
+        } else if (failure.code() != FailureCode.POSITION_RESET) {
+            throw failure;
+        } else if (mine == place) {
+            moved();
+        }
+        return false;
+    }
+
     private synchronized void settle(Place mine, long offset, @Nullable RequestException failure) {
         if (failure == null) {
             committed = offset;
@@ -230,6 +257,11 @@ final class StreamPartition {
             }
         } else {
             lost |= failure.code() == FailureCode.FENCED;
+            if (!lost) {
+                retries.failed(
+                        "group " + calls.group() + ": committing offset " + offset + " of " + partition + " failed",
+                        failure);
+            }
             onChange.run();
             throw failure;
         }

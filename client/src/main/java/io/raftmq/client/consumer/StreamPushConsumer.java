@@ -132,7 +132,7 @@ public final class StreamPushConsumer implements PushConsumer {
         for (StreamPartition partition : member.announced()) {
             PartitionReader reader = partition.reader();
             if (reader != null) {
-                readMore(partition, work(partition.partition(), reader));
+                readMore(partition, work(partition, reader));
             }
         }
     }
@@ -157,14 +157,15 @@ public final class StreamPushConsumer implements PushConsumer {
     }
 
     /** What was read before the group's offset was reset is nothing to go on with. */
-    private PartitionWork work(TopicPartition partition, PartitionReader reader) {
+    private PartitionWork work(StreamPartition owned, PartitionReader reader) {
+        TopicPartition partition = owned.partition();
         PartitionWork known = works.get(partition);
         if (known != null && known.reader() == reader) {
             return known;
         }
         retire(partition);
-        PartitionWork begun =
-                new PartitionWork(reader, options, delays, listening, listeners, threads, counters, signal::raise);
+        PartitionWork begun = new PartitionWork(
+                owned, reader, options, delays, listening, listeners, threads, counters, signal::raise);
         works.put(partition, begun);
         return begun;
     }

@@ -200,6 +200,9 @@ final class Sweep {
         if (failed.containsAll(partitions)) {
             result.completeExceptionally(failure); // not one of them could be asked
         } else {
+            if (!result.isDone()) {
+                calls.skipped(partition, failure);
+            }
             watchIfThereIsTime(partition);
             step();
         }

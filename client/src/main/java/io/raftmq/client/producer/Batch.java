@@ -3,13 +3,19 @@ package io.raftmq.client.producer;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.wire.RecordBatch;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A finished batch on its way through one partition's sender, and what is known about its fate. Guarded by it. */
 final class Batch {
+    private static final long LEAST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private ByteBuf bytes;
     private final List<PendingSend> sends;
     private final long reservedBytes;
@@ -22,6 +28,7 @@ final class Batch {
     private int gapsAtHead;
     private boolean gapCounted;
     private boolean behindHole;
+    private @Nullable List<Integer> undecided;
     private @Nullable RequestException lastFailure;
 
     /** @param movable none of its messages is bound to the partition */
@@ -99,6 +106,7 @@ final class Batch {
 
     void failed(RequestException failure) {
         lastFailure = failure;
+        undecided = null;
         gapCounted = false;
         outcomeUnknown |= failure.outcomeUnknown();
     }
@@ -145,6 +153,62 @@ final class Batch {
             gapsAtHead++;
         }
         return gapsAtHead;
+    }
+
+    /** The last attempt was refused because of these messages' dedupe keys; empty if the broker did not say which. */
+    void undecided(@Nullable List<Integer> slots) {
+        undecided = slots;
+    }
+
+    /** Null unless the last attempt was refused because of undecided keys. */
+    @Nullable
+    List<Integer> undecided() {
+        return undecided;
+    }
+
+    /** The timeout of the next attempt. */
+    Duration timeout(Duration requestTimeout) {
+        Duration left = Duration.ofNanos(Math.max(LEAST_TIMEOUT_NANOS, nanosLeft(System.nanoTime())));
+        return left.compareTo(requestTimeout) > 0 ? requestTimeout : left;
+    }
+
+    /**
+     * Replaces this batch, which was sent, by one for each list of slots; it ends when they have. If there is no memory for them,
+     * nothing changes.
+     */
+    List<Batch> split(List<List<Integer>> slotsOfParts) {
+        RecordBatch whole = RecordBatch.read(bytes.nioBuffer());
+        List<Batch> parts = new ArrayList<>();
+        long assigned = 0;
+        try {
+            for (List<Integer> slots : slotsOfParts) {
+                long share = reservedBytes * (assigned + slots.size()) / count() - reservedBytes * assigned / count();
+                assigned += slots.size();
+                Batch part = new Batch(
+                        encode(whole, slots), slots.stream().map(sends::get).toList(), share, deadlineNanos, movable);
+                part.outcomeUnknown = outcomeUnknown;
+                parts.add(part);
+            }
+        } catch (OutOfMemoryError e) {
+            parts.forEach(Batch::release);
+            throw e;
+        }
+        release();
+        var unused = CompletableFuture.allOf(parts.stream().map(Batch::ended).toArray(CompletableFuture<?>[]::new))
+                .thenRun(this::end);
+        return parts;
+    }
+
+    /** Stamped as a batch of no producer. */
+    private ByteBuf encode(RecordBatch whole, List<Integer> slots) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(bytes.alloc(), 0);
+        try {
+            slots.forEach(slot -> builder.append(whole.messages().get(slot)));
+            return builder.build(whole.header().codec());
+        } catch (OutOfMemoryError e) {
+            builder.release();
+            throw e;
+        }
     }
 
     void release() {

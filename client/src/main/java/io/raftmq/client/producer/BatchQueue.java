@@ -9,9 +9,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -176,5 +180,16 @@ final class BatchQueue {
             ends.add(gathering.ended());
         }
         return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** The message groups of everything that has no sequence yet. */
+    Set<String> unsentGroups() {
+        OpenBatch gathering = open;
+        return Stream.concat(
+                        ready.stream().flatMap(batch -> batch.sends().stream()),
+                        gathering == null ? Stream.empty() : gathering.sends().stream())
+                .map(PendingSend::messageGroup)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 }

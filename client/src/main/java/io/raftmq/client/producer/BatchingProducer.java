@@ -11,6 +11,7 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Connections;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.Routes;
@@ -55,6 +56,7 @@ public final class BatchingProducer implements Producer {
     private final DeadlineWatch deadlines;
     private final SendInterceptors interceptors;
     private final RouteSearch routeSearch;
+    private final RetryLog oneWayFailures = new RetryLog(LOG);
     private final ConcurrentHashMap<String, TopicSenders> topics = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile boolean warnedOfTag;
@@ -127,7 +129,14 @@ public final class BatchingProducer implements Producer {
 
     @Override
     public void sendOneWay(Message message) {
-        dispatch(message, new PendingSend(true), true);
+        PendingSend send = new PendingSend(true);
+        dispatch(message, send, true);
+        String topic = message.topic();
+        var unused = send.whenComplete((receipt, thrown) -> {
+            if (thrown != null) {
+                oneWayFailures.failed("a one-way send to topic " + topic + " failed", RequestException.of(thrown));
+            }
+        });
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.raftmq.client.producer;
 
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.proto.KeyedResult;
 import io.raftmq.client.wire.proto.ProduceResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -58,6 +61,18 @@ final class Completions {
                 stored.getOffset(),
                 Instant.ofEpochMilli(stored.getStoreTimeMs()),
                 stored.getDuplicate());
+    }
+
+    /** Fails a batch with its last failure. */
+    void givenUp(Batch batch, PartitionLink where, Duration deliveryTimeout, long nowNanos) {
+        RequestException failure = batch.lastFailure();
+        String context =
+                batch.isExpired(nowNanos) ? where + " did not acknowledge the message within " + deliveryTimeout + "; last error: " : "";
+        failed(
+                batch,
+                failure == null
+                        ? new RaftMqException(FailureCode.TIMED_OUT, true, false, context + "the batch was never sent")
+                        : failure.toPublic(batch.isOutcomeUnknown(), context));
     }
 
     void failed(Batch batch, RaftMqException failure) {

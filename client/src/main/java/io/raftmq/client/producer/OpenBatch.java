@@ -75,9 +75,14 @@ final class OpenBatch {
             keyed = isKeyed(message);
         }
         builder.append(message);
+        send.messageGroup(message.messageGroup());
         sends.add(send);
         reservedBytes += size;
         movable &= !bound;
+    }
+
+    List<PendingSend> sends() {
+        return sends;
     }
 
     long reservedBytes() {

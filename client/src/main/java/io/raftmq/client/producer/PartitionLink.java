@@ -98,8 +98,10 @@ final class PartitionLink {
     }
 
     CompletableFuture<Reply<ProduceResponse>> send(Target target, ByteBuf batch, Duration timeout) {
-        ProduceRequest.Builder request =
-                ProduceRequest.newBuilder().setTopicUid(target.topicUid()).setPartition(partition);
+        ProduceRequest.Builder request = ProduceRequest.newBuilder()
+                .setTopicUid(target.topicUid())
+                .setPartition(partition)
+                .setReportUndecided(true);
         if (terms != null) {
             request.setTransaction(terms);
         }

@@ -7,7 +7,6 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.RequestException;
-import io.raftmq.client.routing.Backoff;
 import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.ProduceResponse;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +44,8 @@ final class PartitionSender {
         CLOSED
     }
 
-    private static final Duration LOOK_FOR_LEADER = Duration.ofSeconds(3);
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSender.class);
     private static final int EAGER = 2;
-    private static final Duration LEAST_TIMEOUT = Duration.ofMillis(100);
-    private static final Duration LEADERLESS_BEFORE_MOVING = Duration.ofSeconds(5);
 
     private final PartitionLink link;
     private final ProducerOptions options;
@@ -59,7 +54,8 @@ final class PartitionSender {
     private final Completions completions;
     private final ClientThreads threads;
     private final Relocation relocation;
-    private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
+    private final SendRetries retries;
+    private final UndecidedSends undecided;
 
     /** Without sequences the partition takes what comes, so order is kept by one batch at a time. */
     private final int mostOnTheWay;
@@ -83,11 +79,6 @@ final class PartitionSender {
     /** There was no memory to send with. */
     private boolean cramped;
 
-    private boolean healed;
-    private long failingSinceNanos;
-    private long nextLookNanos = System.nanoTime();
-    private boolean failing;
-
     PartitionSender(
             PartitionLink link,
             ProducerOptions options,
@@ -107,6 +98,8 @@ final class PartitionSender {
         this.threads = threads;
         this.relocation = relocation;
         this.queue = new BatchQueue(options);
+        this.retries = new SendRetries(link);
+        this.undecided = new UndecidedSends(link, options.deliveryTimeout(), requestTimeout, completions, threads);
     }
 
     /** Where batches go whose partition has no leader. */
@@ -127,6 +120,10 @@ final class PartitionSender {
             throw closed();
         }
         boolean filled = queue.append(message, size, send, bound);
+        String messageGroup = message.messageGroup();
+        if (messageGroup != null) {
+            undecided.overtake(messageGroup);
+        }
         pumpOrLater();
         return filled || !queue.isGathering() || queue.gatheredBytes() >= window.enough();
     }
@@ -201,21 +198,19 @@ final class PartitionSender {
             }
         }
         if (target == null) {
-            failed(batch, null, link.whyNone());
+            RequestException why = link.whyNone();
+            batch.failed(why);
+            failed(null, why);
             return;
         }
         PartitionLink.Target to = target;
-        Duration left = Duration.ofNanos(batch.nanosLeft(System.nanoTime()));
-        Duration timeout = left.compareTo(requestTimeout) > 0
-                ? requestTimeout
-                : left.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : left;
         onTheWay++;
         batch.onTheWay(true);
         long size = batch.reservedBytes();
         window.sent(size);
         CompletableFuture<Reply<ProduceResponse>> sent;
         try {
-            sent = link.send(to, batch.share(), timeout);
+            sent = link.send(to, batch.share(), batch.timeout(requestTimeout));
         } catch (OutOfMemoryError e) {
             sent = CompletableFuture.failedFuture(RequestException.connection("out of memory while sending", true, e));
         }
@@ -223,12 +218,24 @@ final class PartitionSender {
                 sent,
                 reply -> {
                     window.ended(size);
-                    answered(batch, to, reply.header());
+                    if (reply.header().getUndecidedSlotsCount() > 0) {
+                        refused(
+                                batch,
+                                to,
+                                UndecidedSends.refusal(),
+                                reply.header().getUndecidedSlotsList());
+                    } else {
+                        answered(batch, to, reply.header());
+                    }
                     tellOthers();
                 },
                 failure -> {
                     window.ended(size);
-                    refused(batch, to, link.weighed(failure));
+                    refused(
+                            batch,
+                            to,
+                            link.weighed(failure),
+                            UndecidedSends.isOldBrokersRefusal(failure) ? List.of() : null);
                     tellOthers();
                 });
     }
@@ -251,31 +258,30 @@ final class PartitionSender {
         }
         completions.stored(batch, target.topicUid(), link, answer);
         if (phase == Phase.FLOWING) {
-            failing = false;
-            backoff.reset();
+            retries.succeeded();
             pump();
         } else if (phase == Phase.SETTLING && onTheWay == 0) {
             recover();
         }
     }
 
-    private synchronized void refused(Batch batch, PartitionLink.Target target, RequestException failure) {
+    /** @param undecidedSlots see {@link Batch#undecided()} */
+    private synchronized void refused(
+            Batch batch,
+            PartitionLink.Target target,
+            RequestException failure,
+            @Nullable List<Integer> undecidedSlots) {
         onTheWay--;
         batch.onTheWay(false);
         if (queue.unresolved().contains(batch)) {
-            failed(batch, target, failure);
+            batch.failed(failure);
+            batch.undecided(undecidedSlots);
+            failed(target, failure);
         }
     }
 
-    private void failed(Batch batch, PartitionLink.@Nullable Target target, RequestException failure) {
-        batch.failed(failure);
-        if (!failing) {
-            failing = true;
-            failingSinceNanos = System.nanoTime();
-        }
-        if (target != null && (failure.retry() == Retry.REFRESH_ROUTE || (failure.mayHaveMoved() && isTimeToLook()))) {
-            healed |= link.heal(target, failure);
-        }
+    private void failed(PartitionLink.@Nullable Target target, RequestException failure) {
+        retries.failed(target, failure);
         if (phase == Phase.FLOWING) {
             phase = Phase.SETTLING;
         }
@@ -284,20 +290,14 @@ final class PartitionSender {
         }
     }
 
-    /** Whoever is full says so for long, and every partition of his asks. */
-    private boolean isTimeToLook() {
-        long now = System.nanoTime();
-        if (now - nextLookNanos < 0) {
-            return false;
-        }
-        nextLookNanos = now + LOOK_FOR_LEADER.toNanos();
-        return true;
-    }
-
     // ------------------------------------------------------------ after a failure, nothing being on the way
 
     private void recover() {
         long now = System.nanoTime();
+        if (UndecidedSends.blocks(queue.unresolved(), now) && !isTopicReplaced() && setAsideUndecided()) {
+            resume();
+            return;
+        }
         Verdict verdict = Verdict.judge(queue.unresolved(), now, isTopicReplaced());
         verdict.failed().forEach(batch -> giveUp(batch, now));
         giveUpExpired(now);
@@ -317,9 +317,18 @@ final class PartitionSender {
             resume();
             return;
         }
-        Duration pause = backoff.next(why, healed);
-        healed = false;
-        rest(pause);
+        rest(retries.pause(why));
+    }
+
+    private boolean setAsideUndecided() {
+        try {
+            undecided.takeFrom(queue);
+        } catch (OutOfMemoryError e) {
+            later(e);
+            return false;
+        }
+        forgetIdentity();
+        return true;
     }
 
     private boolean isTopicReplaced() {
@@ -328,15 +337,7 @@ final class PartitionSender {
     }
 
     private void giveUp(Batch batch, long nowNanos) {
-        RequestException failure = batch.lastFailure();
-        boolean late = batch.isExpired(nowNanos);
-        String context = late
-                ? link + " did not acknowledge the message within " + options.deliveryTimeout() + "; last error: "
-                : "";
-        RaftMqException told = failure == null
-                ? new RaftMqException(FailureCode.TIMED_OUT, true, false, context + "the batch was never sent")
-                : failure.toPublic(batch.isOutcomeUnknown(), context);
-        completions.failed(batch, told);
+        completions.givenUp(batch, link, options.deliveryTimeout(), nowNanos);
     }
 
     /**
@@ -347,6 +348,7 @@ final class PartitionSender {
         long now = System.nanoTime();
         try {
             giveUpExpired(now);
+            undecided.giveUpExpired(now);
             for (Batch batch : queue.unresolved()) {
                 if (batch.isExpired(now) && !batch.isOnTheWay()) {
                     giveUp(batch, now);
@@ -370,10 +372,8 @@ final class PartitionSender {
     }
 
     private void moveAway(long nowNanos) {
-        boolean longLeaderless =
-                failing && nowNanos - failingSinceNanos > LEADERLESS_BEFORE_MOVING.toNanos() && link.target() == null;
         boolean absent = queue.unresolved().stream().noneMatch(Batch::isOutcomeUnknown);
-        boolean wanted = ((options.retryOtherPartition() && longLeaderless) || link.isBeyondTopic())
+        boolean wanted = ((options.retryOtherPartition() && retries.isLongLeaderless(nowNanos)) || link.isBeyondTopic())
                 && absent
                 && queue.hasMovable();
         PartitionSender other = wanted ? relocation.instead(this) : null;
@@ -471,7 +471,7 @@ final class PartitionSender {
             }
         }
         giveUpExpired(System.nanoTime());
-        rest(backoff.next(failure, false));
+        rest(retries.pause(failure));
     }
 
     // ------------------------------------------------------------ ends
@@ -481,6 +481,7 @@ final class PartitionSender {
         moved.removeIf(Batch::isEnded);
         return CompletableFuture.allOf(
                 queue.drained(),
+                undecided.drained(),
                 CompletableFuture.allOf(moved.stream().map(Batch::ended).toArray(CompletableFuture<?>[]::new)));
     }
 
@@ -491,6 +492,7 @@ final class PartitionSender {
 
     private void abort(RaftMqException why) {
         phase = Phase.CLOSED;
+        undecided.close();
         queue.finish();
         while (!queue.unresolved().isEmpty()) {
             completions.failed(

@@ -2,10 +2,12 @@ package io.raftmq.client.producer;
 
 import io.raftmq.client.SendReceipt;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What the sender of one message holds. */
 final class PendingSend extends CompletableFuture<SendReceipt> {
     private final boolean awaited;
+    private @Nullable String messageGroup;
 
     /**
      * @param awaited a thread waits for it and nothing is chained to it, so that it may be completed on an event loop,
@@ -17,5 +19,15 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     boolean isAwaited() {
         return awaited;
+    }
+
+    /** Guarded by the partition's sender. */
+    @Nullable
+    String messageGroup() {
+        return messageGroup;
+    }
+
+    void messageGroup(@Nullable String group) {
+        messageGroup = group;
     }
 }

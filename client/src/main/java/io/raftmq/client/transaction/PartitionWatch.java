@@ -9,6 +9,7 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.MalformedException;
@@ -44,6 +45,7 @@ final class PartitionWatch {
 
     private static final int MOST = 32;
 
+    private final RetryLog retries = new RetryLog(LOG);
     private final TopicPartition partition;
     private final String group;
     private final LeaderCalls leaders;
@@ -122,7 +124,9 @@ final class PartitionWatch {
 
     private void failed(RequestException failure) {
         if (!stopped) {
-            LOG.debug("{}: polling for transaction checks failed: {}", partition, failure.summary());
+            retries.failed(
+                    "producer group " + group + ": cannot fetch transaction checks of " + partition + ", retrying",
+                    failure);
             again(failure.code() == FailureCode.UNKNOWN_TOPIC ? WHILE_UNKNOWN : AFTER_FAILURE);
         }
     }

@@ -23,6 +23,9 @@ public final class FeatureLevel {
     /** From here on waiting retries are spilled to the stored state. */
     public static final int SPILLED_RETRIES = 3;
 
+    /** From here on queue-bound and exclusive groups have dead letters. */
+    public static final int OWNER_DEAD_LETTERS = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

@@ -19,6 +19,9 @@ final class Bounds {
     static final int MAX_USERS = 10_000;
     static final int MAX_GRANTS_PER_USER = 1_000;
     static final int MAX_MEMBERS_PER_GROUP = 10_000;
+    /** As many as a partition keeps offsets for, so that a new member always finds one of a departed member to replace. */
+    static final int MAX_BROADCAST_MEMBERS = 1_000;
+
     static final int MAX_SUBSCRIPTIONS = 1_000;
     static final int MAX_FILTER_CHARS = 2_048;
     /** Of all groups whose subscriptions take more than {@link #SMALL_SUBSCRIPTIONS}: every node has them in memory. */

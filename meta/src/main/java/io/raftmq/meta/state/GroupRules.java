@@ -54,6 +54,10 @@ final class GroupRules {
         SortedSet<String> others = memory.members().live(name, now);
         others.remove(member);
         Bounds.atMost("members of group " + name, others.size() + 1, Bounds.MAX_MEMBERS_PER_GROUP);
+        Bounds.check(
+                request.getMode() != GroupMode.BROADCAST || others.size() < Bounds.MAX_BROADCAST_MEMBERS,
+                "broadcast group " + name + " has " + others.size()
+                        + " live members, which is the limit; close one or use a second group");
 
         ConsumerGroup known = image.groups().get(name);
         ConsumerGroup group = known == null

@@ -18,6 +18,8 @@ import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.meta.model.MetaException;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -205,5 +207,20 @@ class GroupRulesTest {
         world.ask(
                 ApiKey.DELETE_GROUP,
                 DeleteGroupRequest.newBuilder().setGroup(group).build());
+    }
+
+    @Test
+    void aBroadcastGroupAdmitsAThousandLiveMembers() {
+        IntFunction<Object> join = member -> world.ask(
+                ApiKey.SUBSCRIBE,
+                request("g", "m" + member, "orders")
+                        .setMode(GroupMode.BROADCAST)
+                        .build());
+        IntStream.range(0, 1_000).forEach(join::apply);
+        assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> join.apply(1_000)))
+                .hasMessageContaining("1000 live members");
+        assertThat(join.apply(5)).as("a heartbeat").isNotNull();
+        unsubscribe("g", "m7");
+        assertThat(join.apply(1_000)).isNotNull();
     }
 }

@@ -130,6 +130,14 @@ public final class DeadLetterDecider {
         if (group == null || index == null) {
             return pipeline.afterAll(0);
         }
+        if (resend && group.cursor() == ConsumerGroup.NOT_STARTED) {
+            return new Decision.Refused<>(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + name + " reads by offset, so single messages cannot be resent to it; consume %DLQ%"
+                            + name
+                            + " with a shared group, or reset the group to the message's offset. The dead letters are kept",
+                    0);
+        }
         List<Letter> found = new ArrayList<>();
         for (long number : new HashSet<>(numbers)) {
             DeadLetter letter = number < 0 || isLeaving(group, number) ? null : index.letter(number);
@@ -222,6 +230,12 @@ public final class DeadLetterDecider {
     /** Whether the message becomes a letter with an entry that is not applied yet. */
     boolean isArriving(ConsumerGroup group, long offset) {
         return arriving.getOrDefault(group.number(), Set.of()).contains(offset);
+    }
+
+    /** Whether the message has a letter once everything proposed is applied. */
+    boolean hasLetter(ConsumerGroup group, long offset) {
+        Letter letter = letterOf(group, offset);
+        return isArriving(group, offset) || (letter != null && !isLeaving(group, letter.number()));
     }
 
     /** The letters leave with that entry. */

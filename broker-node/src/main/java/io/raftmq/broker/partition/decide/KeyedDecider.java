@@ -37,7 +37,6 @@ final class KeyedDecider {
 
     private static final int FORGOTTEN_WHEN_FULL = 5_000;
     private static final int RETRY_WHEN_FULL_MS = 1_000;
-    private static final int RETRY_WHEN_UNDECIDED_MS = 1_000;
 
     private final Pipeline pipeline;
 
@@ -73,9 +72,9 @@ final class KeyedDecider {
         long windowMs = terms.dedupeWindowMs();
         forget(batch.header().count(), time); // before they are looked up: what is found must still be there then
         List<Sifted> sifted = sift(batch.traits(), batch.header(), windowMs, time);
-        Decision.Refused<Produced> unsure = undecided(sifted);
+        Produced unsure = undecided(sifted);
         if (unsure != null) {
-            return unsure;
+            return new Decision.Done<>(unsure);
         }
         if (terms.transaction() != null && sifted.get(0).repeated()) {
             return new Decision.Refused<>(
@@ -108,19 +107,20 @@ final class KeyedDecider {
     }
 
     /** A transaction that may still be rolled back: whether its key is taken cannot be told. */
-    private Decision.@Nullable Refused<Produced> undecided(List<Sifted> sifted) {
-        for (Sifted message : sifted) {
+    private @Nullable Produced undecided(List<Sifted> sifted) {
+        List<Integer> slots = new ArrayList<>();
+        long sinceMs = 0;
+        for (int slot = 0; slot < sifted.size(); slot++) {
+            Sifted message = sifted.get(slot);
             HeldRun held = message.repeated() && message.message().heldId() != 0
                     ? pipeline.view().held.find(message.message().heldId())
                     : null;
             if (held != null && held.kind() == BatchKind.HALF) {
-                return new Decision.Refused<>(
-                        ErrorCode.BUSY,
-                        "an unresolved transaction has a message with the same dedupe key",
-                        RETRY_WHEN_UNDECIDED_MS);
+                slots.add(slot);
+                sinceMs = Math.max(sinceMs, message.message().storeTimeMs());
             }
         }
-        return null;
+        return slots.isEmpty() ? null : Produced.undecided(slots, sinceMs);
     }
 
     /** A repeat of a batch that was dealt with: where its messages are, as far as that is remembered. */

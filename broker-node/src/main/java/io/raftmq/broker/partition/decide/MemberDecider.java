@@ -7,8 +7,10 @@ import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.broadcast.MemberOffsets.Member;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Offsets of the members of broadcast groups. A member that commits nothing for {@link #IDLE_MS} is forgotten; one that
- * stands still is kept by committing the same again, which is written down once in {@link #TOUCH_MS}.
+ * stands still is kept by committing the same again, which is written down once in {@link #TOUCH_MS}. In a full group a new
+ * member replaces the longest idle one; the metadata group admits no more live members than there are places.
  */
 public final class MemberDecider {
     /** Members a group may have in a partition. */
@@ -27,11 +30,14 @@ public final class MemberDecider {
 
     static final long TOUCH_MS = 3_600_000;
     private static final int FORGOTTEN_AT_ONCE = 1_000;
-    private static final int RETRY_AFTER_MS = 1_000;
+
+    private record Reader(String group, String member) {}
 
     private final Pipeline pipeline;
     private final PartitionState applied;
     private final GroupOpener opener;
+    /** When members with an offset last fetched from this leader. On a quiet topic their commits are an hour apart. */
+    private final Map<Reader, Long> fetchedMs = new HashMap<>();
 
     MemberDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener) {
         this.pipeline = pipeline;
@@ -48,15 +54,6 @@ public final class MemberDecider {
         long time = pipeline.time(nowMs);
         ConsumerGroup group = opener.find(request.getGroup());
         MemberOffset stored = group == null ? null : pipeline.view().members.find(group.number(), request.getMember());
-        if (stored == null
-                && group != null
-                && pipeline.view().members.of(group.number()).size() >= MAX_MEMBERS) {
-            return new Decision.Refused<>(
-                    ErrorCode.BUSY,
-                    "group " + request.getGroup() + " has reached the limit of " + MAX_MEMBERS
-                            + " members with an offset in this partition",
-                    RETRY_AFTER_MS);
-        }
         long resets = stored == null ? 0 : stored.resets();
         if (request.hasResets() && request.getResets() != resets) {
             return OffsetDecider.wasReset(request.getGroup());
@@ -71,9 +68,33 @@ public final class MemberDecider {
         if (open == null) {
             return opener.tooManyGroups();
         }
+        if (stored == null) {
+            evictIfFull(open, time);
+        }
         MemberOffset moved = new MemberOffset(offset, resets, time, request.getMetadata());
         return new Decision.Await<>(
                 pipeline.append(new PutMember(open.number(), request.getMember(), moved), time), offset);
+    }
+
+    void fetched(String name, String member, long nowMs) {
+        ConsumerGroup group = applied.groups.find(name, applied.head.logStart());
+        if (group != null && applied.members.find(group.number(), member) != null) {
+            fetchedMs.put(new Reader(name, member), nowMs);
+        }
+    }
+
+    private void evictIfFull(ConsumerGroup group, long time) {
+        Map<String, MemberOffset> members = pipeline.view().members.of(group.number());
+        if (members.size() >= MAX_MEMBERS) {
+            String idlest = Collections.min(
+                            members.entrySet(),
+                            Comparator.comparingLong(member -> Math.max(
+                                    member.getValue().lastMs(),
+                                    fetchedMs.getOrDefault(new Reader(group.name(), member.getKey()), 0L))))
+                    .getKey();
+            fetchedMs.remove(new Reader(group.name(), idlest));
+            pipeline.append(new ForgetMembers(group.number(), List.of(idlest)), time);
+        }
     }
 
     /** Members that are not there yet begin where they like. */
@@ -91,6 +112,7 @@ public final class MemberDecider {
             return refused;
         }
         long time = pipeline.time(nowMs);
+        fetchedMs.values().removeIf(fetched -> fetched < time - IDLE_MS);
         List<Member> idle = applied.members.idle(time - IDLE_MS, FORGOTTEN_AT_ONCE).stream()
                 .filter(member -> isIdle(pipeline.view().members.find(member.group(), member.name()), time))
                 .toList();

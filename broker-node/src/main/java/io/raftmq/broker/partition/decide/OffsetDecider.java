@@ -144,7 +144,7 @@ final class OffsetDecider {
                 ErrorCode.POSITION_RESET, "the offset of group " + group + " was reset: fetch the offset again", 0);
     }
 
-    private static <A> Decision<A> fenced(String group, long epoch, long owner) {
+    static <A> Decision<A> fenced(String group, long epoch, long owner) {
         String who = epoch == 0 ? "a consumer without an epoch" : "the consumer with epoch " + epoch;
         return new Decision.Refused<>(
                 ErrorCode.FENCED,

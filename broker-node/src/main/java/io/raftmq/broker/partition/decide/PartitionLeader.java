@@ -24,6 +24,7 @@ import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AcquireRequest;
+import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
@@ -87,6 +88,8 @@ public final class PartitionLeader {
     private final SpillDecider spills;
     private final LimitWarnings warnings = new LimitWarnings();
 
+    private final OwnerDeadLetterDecider ownerDeadLetters;
+
     public PartitionLeader(
             Pipeline pipeline,
             PartitionState applied,
@@ -116,6 +119,7 @@ public final class PartitionLeader {
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
         claim = new ClaimDecider(pipeline);
+        ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }
 
@@ -295,6 +299,11 @@ public final class PartitionLeader {
         return offset.decideAcquire(request, version, nowMs);
     }
 
+    /** Adds a dead letter for a partition's owner; false for a repeat. FENCED, POSITION_RESET, MESSAGE_GONE, BUSY. */
+    public Decision<Boolean> decideAddDeadLetter(AddDeadLetterRequest request, long nowMs) {
+        return ownerDeadLetters.decide(request, nowMs);
+    }
+
     /**
      * Moves a group to another offset, clipped to what is retained; answers where. A shared group's outstanding messages
      * are dropped, and leases from before change nothing any more; commits of before the reset are refused. The group need
@@ -344,6 +353,11 @@ public final class PartitionLeader {
     /** Forgets idle members of broadcast groups, at most 1,000 a call; answers how many. */
     public Decision<Integer> decideForgetMembers(long nowMs) {
         return members.decideForget(nowMs);
+    }
+
+    /** Notes that a member of a broadcast group is reading, so that it is not the one evicted from a full group. */
+    public void memberFetched(String group, String member, long nowMs) {
+        members.fetched(group, member, nowMs);
     }
 
     /** Forgets idle groups that never registered; answers how many. */

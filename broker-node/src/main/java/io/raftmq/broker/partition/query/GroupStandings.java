@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.broker.partition.model.group.SharedProgress;
 import io.raftmq.broker.partition.state.PartitionState;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +42,18 @@ public final class GroupStandings {
     public long slowestMember(String group) {
         ConsumerGroup found = find(group);
         return found == null ? -1 : slowestMember(found);
+    }
+
+    /** The name of that member; empty if there is none. */
+    public String slowestMemberName(String group) {
+        ConsumerGroup found = find(group);
+        return found == null
+                ? ""
+                : state.members.of(found.number()).entrySet().stream()
+                        .min(Comparator.comparingLong(
+                                member -> member.getValue().offset()))
+                        .map(Map.Entry::getKey)
+                        .orElse("");
     }
 
     private long slowestMember(ConsumerGroup group) {

@@ -119,6 +119,10 @@ public final class MessageStories {
                     members.stream().filter(each -> each.offset() > offset).count();
             return story(group, Place.BROADCAST, null, List.of(), null, past, members.size());
         }
+        DeadLetter letter = DeadLetterLayout.letterOf(state, group.number(), offset);
+        if (letter != null) {
+            return story(group, Place.DEAD, null, List.of(), letter, 0, 0);
+        }
         boolean past = committed != null && committed.offset() > offset;
         return story(group, past ? Place.COMMITTED : Place.NOT_REACHED, null, List.of(), null, 0, 0);
     }

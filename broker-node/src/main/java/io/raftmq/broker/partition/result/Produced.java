@@ -12,8 +12,16 @@ import java.util.List;
  * @param heldId of a timed or half batch: the held id of its first message, the others follow; 0 for others
  * @param duplicate it had been stored by an earlier request
  * @param keyed of a batch whose messages have dedupe keys: where each of them is; else empty
+ * @param undecided slots of messages whose key an undecided transaction holds. If there are any, nothing was stored, the
+ *     sequence is unused, and {@code storeTimeMs} is when the newest of those transactions began
  */
-public record Produced(long baseOffset, long storeTimeMs, boolean duplicate, long heldId, List<Stored> keyed) {
+public record Produced(
+        long baseOffset,
+        long storeTimeMs,
+        boolean duplicate,
+        long heldId,
+        List<Stored> keyed,
+        List<Integer> undecided) {
     /**
      * Where the message of a dedupe key is.
      *
@@ -33,20 +41,25 @@ public record Produced(long baseOffset, long storeTimeMs, boolean duplicate, lon
 
     public Produced {
         keyed = List.copyOf(keyed);
+        undecided = List.copyOf(undecided);
+    }
+
+    public static Produced undecided(List<Integer> slots, long sinceMs) {
+        return new Produced(-1, sinceMs, false, 0, List.of(), slots);
     }
 
     /** A batch that joined the queue. */
     public Produced(long baseOffset, long storeTimeMs, boolean duplicate) {
-        this(baseOffset, storeTimeMs, duplicate, 0, List.of());
+        this(baseOffset, storeTimeMs, duplicate, 0, List.of(), List.of());
     }
 
     /** A batch whose messages have dedupe keys. */
     public Produced(long baseOffset, long storeTimeMs, boolean duplicate, List<Stored> keyed) {
-        this(baseOffset, storeTimeMs, duplicate, 0, keyed);
+        this(baseOffset, storeTimeMs, duplicate, 0, keyed, List.of());
     }
 
     /** A batch whose messages are held, the first under this id. */
     public static Produced held(long heldId, long storeTimeMs, boolean duplicate) {
-        return new Produced(-1, storeTimeMs, duplicate, heldId, List.of());
+        return new Produced(-1, storeTimeMs, duplicate, heldId, List.of(), List.of());
     }
 }

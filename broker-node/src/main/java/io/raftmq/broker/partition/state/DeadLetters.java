@@ -81,8 +81,11 @@ final class DeadLetters {
             dead.add(new OffsetRange(kept.first(), kept.count()));
         }
         changes.lettersCounted(group);
-        group.done(dead, at.timeMs(), changes);
-        release(group, dead, changes);
+        // A group that reads by offset has no cursor and nothing outstanding. It has letters from feature level 3 on.
+        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
+            group.done(dead, at.timeMs(), changes);
+            release(group, dead, changes);
+        }
     }
 
     private void keep(Keep record, Changes changes) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.request.consume;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.ReadFence;
@@ -21,8 +22,10 @@ final class Fences {
     }
 
     /** What the reader is to be told, or null if all is as it believes. */
-    static @Nullable ErrorCode broken(ReadFence fence, GroupStandings groups) {
+    static @Nullable ErrorCode broken(ReadFence fence, LeaderContext leader) {
+        GroupStandings groups = leader.machine().groups();
         if (!fence.getMember().isEmpty()) {
+            leader.leader().memberFetched(fence.getGroup(), fence.getMember(), leader.nowMs());
             MemberOffset member = groups.member(fence.getGroup(), fence.getMember());
             long resets = member == null ? 0 : member.resets();
             return resets == fence.getResets() ? null : ErrorCode.POSITION_RESET;

@@ -115,7 +115,7 @@ final class FetchHandler implements ApiHandler {
                 return Attempt.WAITING;
             }
             PartitionMachine machine = leader.machine();
-            ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), machine.groups()) : null;
+            ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), leader) : null;
             if (broken != null) {
                 call.fail(
                         broken,

@@ -52,7 +52,8 @@ final class FetchOffsetHandler implements ApiHandler {
                         .setEpoch(committed.epoch())
                         .setResets(committed.resets());
             } else {
-                answer.setOffset(machine.groups().slowestMember(group));
+                answer.setOffset(machine.groups().slowestMember(group))
+                        .setSlowestMember(machine.groups().slowestMemberName(group));
             }
         } else {
             MemberOffset member = machine.groups().member(group, request.getMember());

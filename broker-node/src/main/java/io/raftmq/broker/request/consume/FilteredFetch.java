@@ -90,7 +90,7 @@ final class FilteredFetch implements Poll {
             return Attempt.ANSWERED;
         }
         PartitionMachine machine = leader.machine();
-        ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), machine.groups()) : null;
+        ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), leader) : null;
         if (broken != null) {
             call.fail(
                     broken,

@@ -77,16 +77,22 @@ final class ProduceHandler implements ApiHandler {
                 .map(TopicConfig::dedupeWindowMs)
                 .orElse(TopicConfig.DEFAULT_DEDUPE_WINDOW_MS);
         String owner = Callers.owner(call, partitions.image());
-        partition.submit(
-                call,
-                leader -> leader.settle(call, decide(leader, request, batch, window, owner), produced -> {
-                    count(produced, count, bytes);
-                    counters.sends().add(monotonicNanos.getAsLong() - arrived);
-                    if (request.hasTransaction() && !produced.duplicate()) {
-                        counters.transactions().begun(count);
-                    }
-                    return response(produced);
-                }));
+        partition.submit(call, leader -> {
+            Decision<Produced> decision = decide(leader, request, batch, window, owner);
+            if (decision instanceof Decision.Done<Produced> done
+                    && !done.answer().undecided().isEmpty()) {
+                UndecidedKeys.answer(call, request, count, done.answer(), leader.nowMs());
+                return;
+            }
+            leader.settle(call, decision, produced -> {
+                count(produced, count, bytes);
+                counters.sends().add(monotonicNanos.getAsLong() - arrived);
+                if (request.hasTransaction() && !produced.duplicate()) {
+                    counters.transactions().begun(count);
+                }
+                return response(produced);
+            });
+        });
     }
 
     private void count(Produced produced, int count, int bytes) {

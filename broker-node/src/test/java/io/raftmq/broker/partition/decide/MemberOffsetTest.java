@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemberOffsetTest {
@@ -106,15 +107,22 @@ class MemberOffsetTest {
     }
 
     @Test
-    void theTableIsBounded() {
+    void aNewMemberOfAFullGroupReplacesTheLongestIdleOne() {
         p.produce(1);
         for (int i = 0; i < MemberDecider.MAX_MEMBERS; i++) {
-            commit("m" + i, 0);
+            p.now++;
+            p.committed(commit("m" + i, 0));
         }
-        p.refused(commit("one too many", 0), ErrorCode.BUSY);
-        p.commitAll();
-        p.refused(commit("one too many", 0), ErrorCode.BUSY);
-        p.committed(commit("m3", 1));
+        p.now++;
+        p.leader.memberFetched("all", "m0", p.now);
+        p.committed(commit("m1", 1));
+        commit("new", 0);
+        p.committed(commit("newer", 0));
+        p.reload();
+        assertThat(Stream.of("m0", "m1", "m2", "m3", "m4", "new", "newer")
+                        .filter(member -> p.machine.groups().member("all", member) == null))
+                .containsExactly("m2", "m3");
+        p.leaderChange();
         p.refused(commit("m".repeat(256), 0), ErrorCode.INVALID_ARGUMENT);
     }
 

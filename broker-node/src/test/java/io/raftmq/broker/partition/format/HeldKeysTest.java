@@ -112,9 +112,9 @@ class HeldKeysTest {
     @Test
     void untilATransactionIsDecidedNobodyIsToldOfItsKey() {
         long id = p.committed(beginning("a")).heldId();
-        p.refused(sending("a"), ErrorCode.BUSY);
-        p.refused(timing(p.now + 1, "a"), ErrorCode.BUSY);
-        p.refused(beginning("a"), ErrorCode.BUSY);
+        assertThat(p.now(sending("a")).undecided()).containsExactly(0);
+        assertThat(p.now(timing(p.now + 1, "a")).undecided()).containsExactly(0);
+        assertThat(p.now(beginning("a")).undecided()).containsExactly(0);
         p.waiting(ending(id, false));
         assertThat(p.committed(sending("a")).baseOffset()).isZero();
         p.refused(beginning("a"), ErrorCode.DEDUPE_KEY_TAKEN);
@@ -134,7 +134,7 @@ class HeldKeysTest {
     void whatIsRolledBackByTheTimeoutFreesItsKey() {
         p.committed(beginning("a"));
         p.now += 30_000;
-        p.refused(sending("a"), ErrorCode.BUSY);
+        assertThat(p.now(sending("a")).undecided()).containsExactly(0);
         p.now += 4 * 3_600_000L;
         assertThat(p.committed(p.leader.decideExpired(p.now))).isEqualTo(1);
         assertThat(p.machine.dedupeKeys()).isZero();
@@ -249,7 +249,8 @@ class HeldKeysTest {
             boolean counts = known != null && t.p.now - known.storedMs < WINDOW;
             Decision<Produced> decision = sending.apply(key);
             if (counts && known != null && known.open) {
-                t.p.refused(decision, ErrorCode.BUSY);
+                assertThat(((Decision.Done<Produced>) decision).answer().undecided())
+                        .containsExactly(0);
             } else if (counts && half) {
                 t.p.refused(decision, ErrorCode.DEDUPE_KEY_TAKEN);
             } else {
