@@ -11,7 +11,6 @@ import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,7 @@ final class PartitionSender {
     private final ProducerIds ids;
     private final Completions completions;
     private final ClientThreads threads;
-    private final Relocation relocation;
+
     private final SendRetries retries;
     private final UndecidedSends undecided;
 
@@ -67,8 +66,7 @@ final class PartitionSender {
     private boolean identityUsed;
     private long topicUid = -1;
     private int onTheWay;
-    /** Gone to other partitions, where they may not have arrived yet. */
-    private final List<Batch> moved = new ArrayList<>();
+    private final BatchMoves moves;
     /** The gathering batch waits to be told by the window. */
     private boolean waiting;
     /** It has been told. */
@@ -96,7 +94,7 @@ final class PartitionSender {
         this.ids = ids;
         this.completions = completions;
         this.threads = threads;
-        this.relocation = relocation;
+        this.moves = new BatchMoves(link, relocation, threads, completions);
         this.queue = new BatchQueue(options);
         this.retries = new SendRetries(link);
         this.undecided = new UndecidedSends(link, options.deliveryTimeout(), requestTimeout, completions, threads);
@@ -372,26 +370,13 @@ final class PartitionSender {
     }
 
     private void moveAway(long nowNanos) {
-        boolean absent = queue.unresolved().stream().noneMatch(Batch::isOutcomeUnknown);
-        boolean wanted = ((options.retryOtherPartition() && retries.isLongLeaderless(nowNanos)) || link.isBeyondTopic())
-                && absent
-                && queue.hasMovable();
-        PartitionSender other = wanted ? relocation.instead(this) : null;
-        if (other == null) {
-            return;
-        }
-        forgetIdentity();
-        List<Batch> moving = queue.takeMovable();
-        moved.removeIf(Batch::isEnded);
-        moved.addAll(moving);
-        // Not under this lock, the other sender has one of its own; nor where an application may keep the thread.
-        if (threads.after(Duration.ZERO, () -> other.adopt(moving)) == null) {
-            moving.forEach(batch -> completions.failed(batch, closed()));
+        if (moves.moveAway(this, queue, options.retryOtherPartition() && retries.isLongLeaderless(nowNanos))) {
+            forgetIdentity();
         }
     }
 
     /** Takes over batches of another partition, of which it is proven that they were not stored. */
-    private synchronized void adopt(List<Batch> batches) {
+    synchronized void adopt(List<Batch> batches) {
         queue.ready().addAll(batches);
         if (phase == Phase.CLOSED) {
             abort(closed());
@@ -478,11 +463,7 @@ final class PartitionSender {
 
     /** Completes when everything appended so far has been stored or has failed. */
     synchronized CompletableFuture<?> drained() {
-        moved.removeIf(Batch::isEnded);
-        return CompletableFuture.allOf(
-                queue.drained(),
-                undecided.drained(),
-                CompletableFuture.allOf(moved.stream().map(Batch::ended).toArray(CompletableFuture<?>[]::new)));
+        return CompletableFuture.allOf(queue.drained(), undecided.drained(), moves.drained());
     }
 
     /** Fails everything that is left. */
@@ -504,7 +485,7 @@ final class PartitionSender {
         }
     }
 
-    private RaftMqException closed() {
+    static RaftMqException closed() {
         return new RaftMqException(FailureCode.CLOSED, false, false, "the producer is closed");
     }
 }

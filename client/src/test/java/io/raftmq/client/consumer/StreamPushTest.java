@@ -426,4 +426,26 @@ class StreamPushTest {
                 PushConsumerOptions.builder("g").subscribe("t").mode(PushMode.BROADCAST);
         assertThatThrownBy(broadcast::build).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void theOffsetDoesNotPassAMessageBeforeItsDeadLetterIsConfirmed() {
+        send(20);
+        cluster.brokers.forEach(broker -> broker.script(
+                frame -> frame.api() == ApiKey.ADD_DEAD_LETTER ? Fault.refuse(ErrorCode.FORBIDDEN) : null));
+        PushConsumer consumer = client.pushConsumer(
+                PushConsumerOptions.builder("g")
+                        .subscribe("t")
+                        .mode(PushMode.QUEUE_BOUND)
+                        .startFrom(StartFrom.earliest())
+                        .build(),
+                message -> ConsumeResult.DEAD_LETTER);
+        consumer.start();
+        Await.until("retried", () -> cluster.count(ApiKey.ADD_DEAD_LETTER) >= 60);
+        assertThat(consumer.stats().acked()).isZero();
+
+        // From here on the brokers respond UNKNOWN_API, as older ones do.
+        cluster.brokers.forEach(broker -> broker.script(frame -> null));
+        Await.until("skipped", () -> consumer.stats().acked() == 20);
+        assertThat(consumer.stats().passedOver()).isEqualTo(20);
+    }
 }

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.InboundFrame;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckResponse;
+import io.raftmq.client.wire.proto.AcquireResponse;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.BatchRef;
@@ -30,6 +31,7 @@ import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.HandshakeResponse;
 import io.raftmq.client.wire.proto.InitProducerResponse;
 import io.raftmq.client.wire.proto.Lease;
@@ -39,6 +41,7 @@ import io.raftmq.client.wire.proto.ListProducersRequest;
 import io.raftmq.client.wire.proto.ListProducersResponse;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.client.wire.proto.OwnedPartition;
 import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
@@ -57,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of one broker. */
@@ -94,6 +98,7 @@ final class FakeRequests {
             case ACK -> ack(frame.header(AckRequest.parser()));
             case CHANGE_INVISIBLE -> change(frame.header(ChangeInvisibleRequest.parser()));
             case SUBSCRIBE -> subscribe(frame.header(SubscribeRequest.parser()));
+            case ACQUIRE -> answer(AcquireResponse.newBuilder().setOffset(-1).build());
             case UNSUBSCRIBE -> answer(UnsubscribeResponse.getDefaultInstance());
             case CHECK_TRANSACTIONS -> check(frame);
             case CLAIM ->
@@ -347,6 +352,23 @@ final class FakeRequests {
         return answer(SubscribeResponse.newBuilder()
                 .setVersion(1)
                 .setSessionMs(cluster.sessionMs)
+                .addAllPartitions(owned(request))
                 .build());
+    }
+
+    /** A queue-bound member owns everything. */
+    private List<OwnedPartition> owned(SubscribeRequest request) {
+        if (request.getMode() != GroupMode.QUEUE_BOUND) {
+            return List.of();
+        }
+        FakeCluster.Topic topic = cluster.topic(request.getSubscriptions(0).getTopic());
+        return IntStream.range(0, topic.partitions.size())
+                .mapToObj(partition -> OwnedPartition.newBuilder()
+                        .setTopic(topic.name)
+                        .setTopicUid(topic.uid)
+                        .setPartition(partition)
+                        .setEpoch(1)
+                        .build())
+                .toList();
     }
 }
