@@ -66,8 +66,9 @@ final class Completions {
     /** Fails a batch with its last failure. */
     void givenUp(Batch batch, PartitionLink where, Duration deliveryTimeout, long nowNanos) {
         RequestException failure = batch.lastFailure();
-        String context =
-                batch.isExpired(nowNanos) ? where + " did not acknowledge the message within " + deliveryTimeout + "; last error: " : "";
+        String context = batch.isExpired(nowNanos)
+                ? where + " did not acknowledge the message within " + deliveryTimeout + "; last error: "
+                : "";
         failed(
                 batch,
                 failure == null

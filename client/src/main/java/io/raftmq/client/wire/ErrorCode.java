@@ -155,10 +155,12 @@ public enum ErrorCode {
     BAD_FILTER(70, Retry.NEVER),
     /**
      * A member of the group currently holds the message's lease. Retry after it is acknowledged or the lease expires.
+     * An older client's send gets this while an unresolved transaction holds its dedupe key.
      */
     MESSAGE_LEASED(71, Retry.NEVER),
     /**
      * The message is past retention and cannot be recovered. Increase the topic's retention to keep messages longer.
+     * A redelivery also gets this for an expired message that the group has not reached yet.
      */
     MESSAGE_GONE(72, Retry.NEVER),
     /**
