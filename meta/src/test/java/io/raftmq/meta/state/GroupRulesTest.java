@@ -216,7 +216,7 @@ class GroupRulesTest {
                 request("g", "m" + member, "orders")
                         .setMode(GroupMode.BROADCAST)
                         .build());
-        IntStream.range(0, 1_000).forEach(join::apply);
+        assertThat(IntStream.range(0, 1_000).mapToObj(join)).hasSize(1_000);
         assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> join.apply(1_000)))
                 .hasMessageContaining("1000 live members");
         assertThat(join.apply(5)).as("a heartbeat").isNotNull();
