@@ -140,19 +140,8 @@ public final class LeaderContext {
     }
 
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
-    void applyRetention(Retention retention) {
-        trim(retention);
-
     void applyRetention(Retention retention, Predicate<String> subscribes) {
-        if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
-            trim.entry().whenSettled(outcome -> {
-                if (outcome == Outcome.APPLIED) {
-                    Map<String, Long> lost = new HashMap<>(trim.answer().skipped());
-                    lost.keySet().removeIf(subscribes.negate());
-                    services.counters().skipped().add(lost);
-                }
-            });
-        }
+        trim(retention, subscribes);
         leader().decideForgetProducers(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());
@@ -163,13 +152,15 @@ public final class LeaderContext {
     }
 
     /** Goes on at once after a trim that stopped short: at one step per check, many waiting retries would delay retention by hours. */
-    private void trim(Retention retention) {
+    private void trim(Retention retention, Predicate<String> subscribes) {
         if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
             trim.entry().whenSettled(outcome -> {
                 if (outcome == Outcome.APPLIED) {
-                    services.counters().skipped().add(trim.answer().skipped());
+                    Map<String, Long> lost = new HashMap<>(trim.answer().skipped());
+                    lost.keySet().removeIf(subscribes.negate());
+                    services.counters().skipped().add(lost);
                     if (trim.answer().stoppedShort()) {
-                        whileLeading.accept(context -> context.trim(retention));
+                        whileLeading.accept(context -> context.trim(retention, subscribes));
                     }
                 }
             });
