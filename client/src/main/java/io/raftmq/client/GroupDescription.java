@@ -52,7 +52,8 @@ public record GroupDescription(
             long endOffset,
             long outstanding,
             long oldestOutstanding,
-            long filtered, String slowestMember) {
+            long filtered,
+            String slowestMember) {
 
         /** Creates a progress record with {@code filtered} set to 0. */
         public Progress(

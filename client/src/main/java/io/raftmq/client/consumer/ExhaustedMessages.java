@@ -5,6 +5,7 @@ import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.PushMode;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.net.RetryLog;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

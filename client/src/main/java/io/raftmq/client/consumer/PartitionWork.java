@@ -5,7 +5,6 @@ import io.raftmq.client.BatchResult;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.net.ClientThreads;
-import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
