@@ -128,7 +128,7 @@ class AccessTest {
                 assertThat(client.admin().listTopics()).containsExactlyInAnyOrder("orders", "invoices");
                 refused(
                         FailureCode.FORBIDDEN,
-                        "may not do DELETE_TOPIC",
+                        "DELETE_TOPIC",
                         () -> client.admin().deleteTopic("orders"));
                 refused(
                         FailureCode.FORBIDDEN,

@@ -13,6 +13,7 @@ import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
@@ -226,6 +227,17 @@ class OperatorMistakesTest {
                 PullConsumerOptions.builder().filter(new Filter("a = 1")).build())) {
             consumer.assignTopic("orders");
             refused(FailureCode.BAD_FILTER, "sql:", () -> consumer.poll(MINUTE));
+        }
+    }
+
+    @Test
+    void aConditionFindsStoredPropertiesOfAnyName() {
+        for (String name : List.of("tenant-id", "größe", "地区", "地址", "😀")) {
+            client.producer().send(Message.builder("other").property(name, "x").build());
+            Filter filter = Filter.sql('"' + name + "\" = 'x'");
+            assertThat(admin.find(MessageQuery.byTime("other", null, null).passing(filter)))
+                    .as(name)
+                    .hasSize(1);
         }
     }
 

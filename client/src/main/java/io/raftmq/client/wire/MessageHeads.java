@@ -1,6 +1,7 @@
 package io.raftmq.client.wire;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public final class MessageHeads {
         return keys;
     }
 
-    /** The value of a property whose name is ASCII, or null. */
+    /** The value of a property, or null. */
     public @Nullable String property(String name) {
         int length = find(FieldTag.PROPERTY, fieldsFrom);
         while (length >= 0) {
@@ -93,7 +94,7 @@ public final class MessageHeads {
             if (nameLength > end - section.position()) {
                 throw new MalformedException("a property's name is longer than the property");
             }
-            if (nameLength == name.length() && isNext(name)) {
+            if (isNext(name, nameLength)) {
                 section.position(section.position() + nameLength);
                 return text(end - section.position());
             }
@@ -129,10 +130,17 @@ public final class MessageHeads {
         out.writeBytes(section.slice(fieldsFrom, fieldsTo - fieldsFrom));
     }
 
-    private boolean isNext(String ascii) {
+    /** Whether the next {@code length} bytes are the name in UTF-8. Allocates only for a name that is not ASCII. */
+    private boolean isNext(String name, int length) {
+        if (length != ByteBufUtil.utf8Bytes(name)) {
+            return false;
+        }
         int at = section.position();
-        for (int i = 0; i < ascii.length(); i++) {
-            if (section.get(at + i) != ascii.charAt(i)) {
+        if (length != name.length()) {
+            return section.slice(at, length).equals(ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8)));
+        }
+        for (int i = 0; i < length; i++) {
+            if (section.get(at + i) != name.charAt(i)) {
                 return false;
             }
         }
