@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     delay repeats. By default it is empty: shared groups use {@link GroupSettings#retry()}, and other modes
  *     {@link RetryPolicy#rocketMqLadder()}
  * @param attempts the number of attempts in modes other than shared, 1 to 1,000,000, where 1,000,000 means forever;
- *     default 16. After the last one the message is skipped, logged and counted. Shared groups use
- *     {@link GroupSettings#maxAttempts()} instead
+ *     default 16. After the last one the message is dead-lettered, or skipped in a broadcast group.
+ *     Shared groups use {@link GroupSettings#maxAttempts()} instead
  * @param ackDelay how long acknowledgements are batched, 1 ms to 10 s; default 5 ms. One that the next message of a
  *     message group waits for is sent at once
  * @param orderly whether each partition is consumed in order, one message and one member at a time, like a single
