@@ -23,7 +23,7 @@
     <!-- These modules are not part of the first tier, so the profile "prebuilt" does not apply to them. -->
     <spotless.check.skip>false</spotless.check.skip>
     <test.surefire.skip>${skipTests}</test.surefire.skip>
-    <test.tags />
+    <test.tags>!slow</test.tags>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -88,4 +88,20 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <!-- These profiles also run the tests tagged "slow". -->
+  <profiles>
+    <profile>
+      <id>rocketmq</id>
+      <properties>
+        <test.tags />
+      </properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <properties>
+        <test.tags />
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -39,6 +39,11 @@
   <build>
     <!-- The same suite, except for the package that needs RocketMQ 5's API. -->
     <testSourceDirectory>../client-5/src/test/java</testSourceDirectory>
+    <testResources>
+      <testResource>
+        <directory>../client-5/src/test/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -19,22 +20,14 @@ public final class Broker implements AutoCloseable {
     private static final String EXTERNAL = System.getProperty("rocketmq.external", "");
     private static final Path DEPLOY =
             Path.of(System.getProperty("raftmq.deploy")).toAbsolutePath().normalize();
-    private static final Path WORK = Path.of("target", "rocketmq").toAbsolutePath();
+    private static final Path WORK = ClientEnvironment.WORK;
+    /** Held until the JVM exits. */
+    private static final List<ServerSocket> RESERVED = new CopyOnWriteArrayList<>();
 
     private static Broker shared;
 
     private final Path dir;
     private final String status;
-
-    static {
-        // Without a name server address a client asks a host on the internet for one.
-        System.setProperty("rocketmq.namesrv.addr", "127.0.0.1:1");
-        System.setProperty("rocketmq.namesrv.domain", "127.0.0.1:1");
-        System.setProperty("rocketmq.client.logRoot", WORK.resolve("client").toString());
-        System.setProperty("rocketmq.log.root", WORK.resolve("client").toString());
-        System.setProperty(
-                "rocketmq.client.localOffsetStoreDir", WORK.resolve("offsets").toString());
-    }
 
     private Broker() {
         dir = null;
@@ -140,14 +133,25 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** Below the range from which the system takes ports for outgoing connections. */
+    /**
+     * Below the range from which the system takes ports for outgoing connections. No node uses the base port itself, so a socket
+     * on it reserves the block against clusters that start at the same time, in this JVM or another.
+     */
     private static int freeBasePort() {
-        int first = (int) (ProcessHandle.current().pid() % 40);
-        return IntStream.range(first, first + 40)
-                .map(slot -> 12_000 + slot % 40 * 200)
-                .filter(base -> IntStream.of(1, 2, 3, 11, 12, 13, 21, 22, 23).allMatch(offset -> isFree(base + offset)))
-                .findFirst()
-                .orElseThrow();
+        for (int base = 12_000; base < 20_000; base += 200) {
+            if (reserve(base) && IntStream.rangeClosed(base + 1, base + 29).allMatch(Broker::isFree)) {
+                return base;
+            }
+        }
+        throw new AssertionError("no free block of ports from 12000 to 19999");
+    }
+
+    private static boolean reserve(int port) {
+        try {
+            return RESERVED.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+        } catch (IOException inUse) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {
