@@ -42,6 +42,12 @@ public record OffsetId(boolean held, int topicBits, int partition, long position
         return (topicUid & FIELD_MASK) == topicBits;
     }
 
+    /** The highest topic uid below {@code end} that has these low bits; not positive if there is none. */
+    public long topicUid(long end) {
+        long last = end - 1;
+        return last - ((last - topicBits) & FIELD_MASK);
+    }
+
     /** The highest position below {@code end} that has these low bits; negative if there is none. */
     public long position(long end) {
         long last = end - 1;
