@@ -1,5 +1,7 @@
 package io.raftmq.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.Message;
@@ -49,7 +51,31 @@ class GrownTopicTest {
         }
     }
 
-    /** Each member of a broadcast group is for itself: what came while it was away is not for it, where it never was. */
+    @Test
+    void aReturningBroadcastMemberReadsWhatWasCreatedMeanwhileAndANewOneDoesNot(@TempDir Path dir) throws Exception {
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir, Map.of()));
+                RaftMqClient client = connect(node)) {
+            node.createTopic("t");
+            consumer(client, group().subscribe("later").broadcast("one")).close();
+            client.admin().alterTopic("t", 2, TopicSettings.defaults());
+            node.createTopic("later");
+            client.producer().send(message(1, "grown"));
+            client.producer().send(Message.builder("later").body("created").build());
+
+            try (PushConsumer returning =
+                    consumer(client, group().subscribe("later").broadcast("one"))) {
+                Nodes.await(returning + " has both", () -> seen.containsAll(Set.of("grown", "created")));
+            }
+            seen.clear();
+            try (PushConsumer fresh =
+                    consumer(client, group().subscribe("later").broadcast("two").threads(1))) {
+                client.producer().send(message(1, "new"));
+                Nodes.await(fresh + " has the new one", () -> seen.contains("new"));
+            }
+            assertThat(seen).containsExactly("new");
+        }
+    }
+
     @Test
     void aBroadcastMemberThatIsThereMissesNothing(@TempDir Path dir) throws Exception {
         try (SingleNode node = SingleNode.start(Nodes.config(1, dir, Map.of()))) {

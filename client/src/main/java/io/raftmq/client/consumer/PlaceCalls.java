@@ -46,11 +46,13 @@ final class PlaceCalls {
     private final StartPositions start;
     private final LeaderCalls leaders;
     private final OffsetCalls offsets;
+    private final ReturningMember returning;
 
     PlaceCalls(
             String group,
             String member,
             StreamMode mode,
+            List<String> topics,
             StartPositions start,
             LeaderCalls leaders,
             OffsetCalls offsets) {
@@ -60,6 +62,10 @@ final class PlaceCalls {
         this.start = start;
         this.leaders = leaders;
         this.offsets = offsets;
+        returning = new ReturningMember(
+                () -> start.partitions(topics),
+                partition ->
+                        offsets.committed(group, member, partition, null).thenApply(answer -> answer.getOffset() >= 0));
     }
 
     String group() {
@@ -75,10 +81,13 @@ final class PlaceCalls {
      * elsewhere, or it would skip messages.
      */
     CompletableFuture<Place> take(TopicPartition partition, OwnedPartition owned) {
-        CompletableFuture<Place> read =
-                mode == StreamMode.BROADCAST ? own(partition, owned) : acquire(partition, owned);
-        return read.thenCompose(place ->
-                place.offset() >= 0 ? CompletableFuture.completedFuture(place) : begin(place, owned.getAwaited()));
+        if (mode == StreamMode.BROADCAST) {
+            return own(partition, owned);
+        }
+        return acquire(partition, owned)
+                .thenCompose(place -> place.offset() >= 0
+                        ? CompletableFuture.completedFuture(place)
+                        : begin(place, owned.getAwaited()));
     }
 
     /** Waits for a committed position in every partition, whichever member owns it; see {@link StartPositions}. */
@@ -109,8 +118,20 @@ final class PlaceCalls {
 
     private CompletableFuture<Place> own(TopicPartition partition, OwnedPartition owned) {
         long uid = owned.getTopicUid();
-        return offsets.committed(group, member, partition, tie(uid))
-                .thenApply(answer -> new Place(partition, uid, 0, answer.getResets(), answer.getOffset()));
+        return offsets.committed(group, member, partition, tie(uid)).thenCompose(answer -> {
+            Place place = new Place(partition, uid, 0, answer.getResets(), answer.getOffset());
+            if (place.offset() >= 0) {
+                return CompletableFuture.completedFuture(place);
+            }
+            returning.begins(partition);
+            // A partition that is newer than the group is new to a returning member, but may be old to a new one.
+            boolean mayHaveMissed = answer.getAwaited()
+                    && !owned.getAwaited()
+                    && start.configured().kind() == StartFrom.Kind.LATEST;
+            return mayHaveMissed
+                    ? returning.isReturning().thenCompose(awaited -> begin(place, awaited))
+                    : begin(place, owned.getAwaited());
+        });
     }
 
     private CompletableFuture<Place> acquire(TopicPartition partition, OwnedPartition owned) {

@@ -79,7 +79,8 @@ final class StartPositions {
                 .thenRun(() -> since = start);
     }
 
-    private List<TopicPartition> partitions(List<String> topics) {
+    /** The partitions of the topics, as far as routes are known. */
+    List<TopicPartition> partitions(List<String> topics) {
         List<TopicPartition> all = new ArrayList<>();
         for (String topic : topics) {
             TopicRoute route = routes.peek(topic);

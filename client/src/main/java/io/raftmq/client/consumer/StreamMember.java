@@ -65,6 +65,7 @@ final class StreamMember {
                 options.group(),
                 membership.member(),
                 options.mode(),
+                List.copyOf(options.subscriptions().keySet()),
                 parts.startPositions(options.startFrom()),
                 parts.leaders(),
                 offsets);

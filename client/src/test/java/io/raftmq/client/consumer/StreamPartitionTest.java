@@ -10,6 +10,7 @@ import io.raftmq.client.fake.FakeCluster;
 import io.raftmq.client.fake.Fault;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.OwnedPartition;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class StreamPartitionTest {
                         "g",
                         "one",
                         StreamMode.BROADCAST,
+                        List.of(),
                         new StartPositions(StartFrom.earliest(), calls.routes, calls.threads),
                         calls.leaders,
                         calls.offsets),

@@ -33,7 +33,7 @@ final class FetchOffsetHandler implements ApiHandler {
         }
     }
 
-    private static FetchOffsetResponse answer(LeaderContext leader, String group, FetchOffsetRequest request) {
+    private FetchOffsetResponse answer(LeaderContext leader, String group, FetchOffsetRequest request) {
         PartitionMachine machine = leader.machine();
         String deadLettersOf = request.getDeadLettersOf();
         FetchOffsetResponse.Builder answer = FetchOffsetResponse.newBuilder()
@@ -56,6 +56,7 @@ final class FetchOffsetHandler implements ApiHandler {
                         .setSlowestMember(machine.groups().slowestMemberName(group));
             }
         } else {
+            answer.setAwaited(partitions.isAwaited(group, request.getTopicUid(), request.getPartition()));
             MemberOffset member = machine.groups().member(group, request.getMember());
             if (member != null) {
                 answer.setOffset(member.offset()).setMetadata(member.metadata()).setResets(member.resets());
