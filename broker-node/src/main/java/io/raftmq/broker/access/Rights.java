@@ -2,6 +2,7 @@ package io.raftmq.broker.access;
 
 import io.raftmq.meta.model.NameSet;
 import io.raftmq.meta.model.User;
+import java.util.List;
 
 /**
  * What somebody may do, as of one state of the users. Immutable.
@@ -12,6 +13,12 @@ import io.raftmq.meta.model.User;
 public record Rights(
         String user, boolean isNode, boolean isAdministrator, NameSet send, NameSet receive, NameSet groups) {
 
+    /** RocketMQ clients with tracing on send to it, whatever else they do. */
+    private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
+
+    /** Followed by a group's name, these are the topics for its retries and dead letters. */
+    private static final List<String> GROUP_TOPIC_PREFIXES = List.of("%RETRY%", "%DEAD%");
+
     static Rights ofNode(String name) {
         return new Rights(name, true, true, NameSet.NONE, NameSet.NONE, NameSet.NONE);
     }
@@ -21,11 +28,20 @@ public record Rights(
     }
 
     public boolean maySendTo(String topic) {
-        return isAdministrator || send.contains(topic);
+        return isAdministrator || send.contains(topic) || isOfOwnGroup(topic) || topic.equals(TRACE_TOPIC);
     }
 
     public boolean mayReceiveFrom(String topic) {
-        return isAdministrator || receive.contains(topic);
+        return isAdministrator || receive.contains(topic) || isOfOwnGroup(topic);
+    }
+
+    private boolean isOfOwnGroup(String topic) {
+        for (String prefix : GROUP_TOPIC_PREFIXES) {
+            if (topic.startsWith(prefix)) {
+                return groups.contains(topic.substring(prefix.length()));
+            }
+        }
+        return false;
     }
 
     public boolean mayBe(String group) {

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayClientChanges;
@@ -10,7 +12,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -31,7 +32,8 @@ public final class ClientDirectory {
 
     private final int nodeId;
     private final LocalClients local = new LocalClients();
-    /** By client id, then by the node that reports it. */
+    private final ClientClaims claims = new ClientClaims();
+    /** By client id, then by the node that reports it. All reports of one id have the same user. */
     private final Map<String, SortedMap<Integer, GatewayClient>> reports = new HashMap<>();
 
     private final Map<String, SortedMap<String, Member>> consumers = new HashMap<>();
@@ -55,17 +57,46 @@ public final class ClientDirectory {
         listeners.add(listener);
     }
 
-    /** @throws RefusedException if the node has no memory for more subscriptions */
+    /** @throws RefusedException if another user has the client id, or the node has no memory for more subscriptions */
     public void heartbeat(GatewayClient client, ClientConnection connection) {
         String id = client.getId();
         boolean newConnection;
         synchronized (this) {
-            newConnection = local.heard(client, connection);
+            newConnection = local.heard(claim(client), connection);
             report(nodeId, id, local.get(id));
         }
         if (newConnection) {
             connection.onClose(() -> closed(id, connection));
         }
+    }
+
+    /**
+     * Call this before acting on a client id that a request names.
+     *
+     * @param user empty for an anonymous client
+     * @throws RefusedException if a connected client of another user has the id
+     */
+    public synchronized void requireOwner(String id, String user) {
+        GatewayClient owner = client(id);
+        if (owner != null && !owner.getUser().equals(user)) {
+            throw new RefusedException(
+                    ResponseCode.NO_PERMISSION,
+                    "client id " + RefusedException.quote(id)
+                            + " is in use by another user; give this client another instanceName");
+        }
+    }
+
+    private GatewayClient claim(GatewayClient client) {
+        String id = client.getId();
+        requireOwner(id, client.getUser());
+        GatewayClient known = local.get(id);
+        if (known != null && !known.getUser().equals(client.getUser())) {
+            local.remove(id);
+        }
+        GatewayClient owner = client(id);
+        return client.toBuilder()
+                .setSinceMs(owner == null ? client.getChangedMs() : owner.getSinceMs())
+                .build();
     }
 
     private synchronized void closed(String id, ClientConnection connection) {
@@ -127,7 +158,7 @@ public final class ClientDirectory {
 
     /** An open connection of the client to this node, if it has one. */
     public synchronized @Nullable ClientConnection connection(String id) {
-        return local.connection(id);
+        return reports.getOrDefault(id, Collections.emptySortedMap()).containsKey(nodeId) ? local.connection(id) : null;
     }
 
     synchronized GatewayClientChanges changesSince(long run, long version) {
@@ -164,14 +195,10 @@ public final class ClientDirectory {
     }
 
     private void report(int node, String id, @Nullable GatewayClient client) {
-        SortedMap<Integer, GatewayClient> byNode = reports.computeIfAbsent(id, key -> new TreeMap<>());
-        List<GatewayClient> before = List.copyOf(byNode.values());
-        GatewayClient previous = client == null ? byNode.remove(node) : byNode.put(node, client);
-        if (byNode.isEmpty()) {
-            reports.remove(id);
-        }
-        if (!Objects.equals(previous, client)) {
-            reindex(id, before, byNode);
+        SortedMap<Integer, GatewayClient> byNode = claims.update(node, id, client);
+        SortedMap<Integer, GatewayClient> before = byNode.isEmpty() ? reports.remove(id) : reports.put(id, byNode);
+        if (!byNode.equals(before)) {
+            reindex(id, before == null ? List.of() : List.copyOf(before.values()), byNode);
         }
     }
 

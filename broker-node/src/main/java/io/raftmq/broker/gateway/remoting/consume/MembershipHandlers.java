@@ -43,8 +43,8 @@ final class MembershipHandlers {
         ClientConnection connection = exchange.connection();
         GatewayClient client = Heartbeats.read(exchange.request(), connection.address(), System.currentTimeMillis());
         client.getConsumersList().forEach(consumer -> exchange.requireGroup(consumer.getGroup()));
+        clients.heartbeat(client.toBuilder().setUser(exchange.userName()).build(), connection);
         connection.nameClient(client.getId());
-        clients.heartbeat(client, connection);
         return CompletableFuture.completedFuture(exchange.request().success());
     }
 
@@ -54,6 +54,7 @@ final class MembershipHandlers {
         if (!group.isEmpty()) {
             exchange.requireGroup(group);
         }
+        clients.requireOwner(request.text("clientID"), exchange.userName());
         clients.unregister(request.text("clientID"), request.text("producerGroup", ""), group);
         return CompletableFuture.completedFuture(request.success());
     }

@@ -53,6 +53,11 @@ public final class Exchange {
         return user;
     }
 
+    /** Empty for an anonymous client. */
+    public String userName() {
+        return user == null ? "" : user.name();
+    }
+
     public MetadataImage image() {
         return node.api().image();
     }
@@ -128,6 +133,7 @@ public final class Exchange {
 
     private void require(Predicate<Rights> needed, String action, String name, String grant) {
         if (user != null && !has(needed)) {
+            node.access().counters().forbidden();
             throw new RefusedException(
                     ResponseCode.NO_PERMISSION,
                     "user " + user.name() + " may not " + action + " " + RefusedException.quote(name)
