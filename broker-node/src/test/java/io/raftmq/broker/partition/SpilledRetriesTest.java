@@ -225,7 +225,10 @@ class SpilledRetriesTest {
             p.produce(1_000);
             settle(receive(1_000), EVEN);
         }
-        CopyProgressRequest request = CopyProgressRequest.newBuilder().setSource(GROUP).setTarget("copy").build();
+        CopyProgressRequest request = CopyProgressRequest.newBuilder()
+                .setSource(GROUP)
+                .setTarget("copy")
+                .build();
         assertThat(p.committed(p.leader.decideCopy(request, 0, p.now)).offset()).isEqualTo(200_000);
         assertThat(p.machine.groups().lags()).containsEntry("copy", 101_000L);
         assertThat(p.leader.takeWarnings()).singleElement().asString().contains("copy", "100000 of the 100500");
