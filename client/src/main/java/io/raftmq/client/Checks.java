@@ -98,8 +98,9 @@ final class Checks {
             return;
         }
         if (!isName(value) || value.equals(".") || value.equals("..")) {
-            throw broken(what + " must have 1 to 127 characters from a-z A-Z 0-9 _ . % - and must not be '.' or '..': '"
-                    + shortened(value) + "'");
+            throw broken(
+                    what + " must have 1 to 127 characters from a-z A-Z 0-9 _ . % | - and must not be '.' or '..': '"
+                            + shortened(value) + "'");
         }
         lastName = value;
     }
@@ -112,7 +113,7 @@ final class Checks {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-            if (!letter && !(c >= '0' && c <= '9') && c != '_' && c != '.' && c != '%' && c != '-') {
+            if (!letter && !(c >= '0' && c <= '9') && c != '_' && c != '.' && c != '%' && c != '|' && c != '-') {
                 return false;
             }
         }

@@ -11,6 +11,8 @@ import java.util.Map;
  * @param revision the application's version number for the subscriptions, or 0 for none
  * @param owners the member that owns each partition, in a queue-bound or exclusive group
  * @param settings all settings, including those at their defaults
+ * @param classic whether the members are RocketMQ clients, which divide the partitions among themselves; there are no owners then
+ * @param conflicts in a classic group, how the subscriptions of the live members differ
  */
 public record GroupDescription(
         String group,
@@ -20,7 +22,22 @@ public record GroupDescription(
         List<String> members,
         long revision,
         Map<TopicPartition, String> owners,
-        GroupSettings settings) {
+        GroupSettings settings,
+        boolean classic,
+        List<String> conflicts) {
+
+    /** Describes a group of native consumers. */
+    public GroupDescription(
+            String group,
+            Mode mode,
+            long subscriptionVersion,
+            Map<String, String> subscriptions,
+            List<String> members,
+            long revision,
+            Map<TopicPartition, String> owners,
+            GroupSettings settings) {
+        this(group, mode, subscriptionVersion, subscriptions, members, revision, owners, settings, false, List.of());
+    }
     /** A group's consumption mode. */
     public enum Mode {
         /** Any member can receive any message, under a lease. */

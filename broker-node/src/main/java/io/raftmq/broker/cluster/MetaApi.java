@@ -39,6 +39,8 @@ import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
 import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
 import io.raftmq.client.wire.proto.PreferLeaderResponse;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
@@ -83,6 +85,10 @@ public record MetaApi<Q extends Message, A extends Message>(ApiKey key, Parser<Q
             new MetaApi<>(ApiKey.DELETE_TOPIC, DeleteTopicRequest.parser(), DeleteTopicResponse.parser()),
             new MetaApi<>(ApiKey.SUBSCRIBE, SubscribeRequest.parser(), SubscribeResponse.parser()),
             new MetaApi<>(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.parser(), UnsubscribeResponse.parser()),
+            new MetaApi<>(
+                    ApiKey.REGISTER_CLASSIC_GROUP,
+                    RegisterClassicGroupRequest.parser(),
+                    RegisterClassicGroupResponse.parser()),
             new MetaApi<>(ApiKey.LIST_GROUPS, ListGroupsRequest.parser(), ListGroupsResponse.parser()),
             new MetaApi<>(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.parser(), DescribeGroupResponse.parser()),
             new MetaApi<>(ApiKey.ALTER_GROUP, AlterGroupRequest.parser(), AlterGroupResponse.parser()),

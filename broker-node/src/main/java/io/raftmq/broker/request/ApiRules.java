@@ -11,6 +11,7 @@ import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
@@ -25,6 +26,7 @@ import io.raftmq.client.wire.proto.ListTransactionsRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.RedeliverRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
@@ -149,6 +151,15 @@ final class ApiRules {
             asked.toBe(q.getGroup());
             q.getSubscriptionsList().stream().map(Subscription::getTopic).forEach(asked::toReceiveFrom);
         });
+        rule(ApiKey.REGISTER_CLASSIC_GROUP, RegisterClassicGroupRequest.parser(), (q, asked) -> {
+            asked.toBe(q.getGroup());
+            q.getSubscriptionsList().forEach(subscription -> asked.toReceiveFrom(subscription.getTopic()));
+        });
+        group(
+                ApiKey.CLASSIC_QUEUE,
+                ClassicQueueRequest.parser(),
+                ClassicQueueRequest::getTopicUid,
+                ClassicQueueRequest::getGroup);
         rule(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.AWAIT_ASSIGNMENT, AwaitAssignmentRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));

@@ -9,6 +9,7 @@ import io.raftmq.broker.metrics.FilterCounters;
 import io.raftmq.broker.metrics.TimerCounters;
 import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.FiredTimers;
 import io.raftmq.broker.partition.decide.Outcome;
@@ -97,6 +98,12 @@ public final class LeaderContext {
     /** Group time, ms. */
     public long nowMs() {
         return clock.nowMs();
+    }
+
+    /** The clocks that classic groups are decided by. */
+    public ClassicDecider.Now classicNow() {
+        return new ClassicDecider.Now(
+                nowMs(), TimeUnit.NANOSECONDS.toMillis(services.monotonicNanos().getAsLong() - leadsSinceNanos));
     }
 
     /** Messages that come to the partition a second, as of late. */

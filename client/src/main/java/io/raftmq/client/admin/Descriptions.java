@@ -140,7 +140,9 @@ final class Descriptions {
                 answer.getMembersList(),
                 answer.getRevision(),
                 owners,
-                GroupSettingsWire.from(answer.getSettings()));
+                GroupSettingsWire.from(answer.getSettings()),
+                answer.getClassic(),
+                answer.getConflictsList());
     }
 
     private static GroupDescription.Mode mode(GroupMode mode) {

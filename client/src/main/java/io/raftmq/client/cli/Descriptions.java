@@ -15,6 +15,7 @@ import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What the cluster is made of, for people and for programs. The names in the JSON are stable. */
@@ -205,12 +206,16 @@ final class Descriptions {
         }
         long filtered =
                 progress.stream().mapToLong(GroupDescription.Progress::filtered).sum();
-        String text = "group " + group.group() + ", " + group.mode() + ", subscription version "
+        String text = "group " + group.group() + ", " + group.mode() + (group.classic() ? " (RocketMQ clients)" : "")
+                + ", subscription version "
                 + group.subscriptionVersion() + ", revision " + group.revision() + " "
                 + Printable.line(group.subscriptions())
                 + ", members " + group.members()
                 + ", lag " + lag + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
-                + text(group.settings());
+                + text(group.settings())
+                + group.conflicts().stream()
+                        .map(conflict -> "\nconflict: " + Printable.line(conflict))
+                        .collect(Collectors.joining());
         return Shown.of(
                 progress.isEmpty() ? text : text + "\n" + table + SlowestMembers.note(group, progress),
                 Json.map(
@@ -218,6 +223,10 @@ final class Descriptions {
                         group.group(),
                         "mode",
                         group.mode(),
+                        "classic",
+                        group.classic(),
+                        "conflicts",
+                        group.conflicts(),
                         "subscriptionVersion",
                         group.subscriptionVersion(),
                         "subscriptions",

@@ -186,6 +186,9 @@ final class GroupCommand {
     /** A group that only commits offsets subscribes to nothing: then each topic is asked whether the group was there. */
     private static List<GroupDescription.Progress> progress(
             Admin admin, GroupDescription group, @Nullable String only) {
+        if (group.classic() && group.mode() == Mode.BROADCAST) {
+            return List.of(); // its members keep their offsets in local files
+        }
         Collection<String> topics = only != null
                 ? List.of(only)
                 : group.subscriptions().isEmpty()

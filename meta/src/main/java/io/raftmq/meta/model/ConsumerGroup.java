@@ -11,13 +11,14 @@ import java.util.function.Function;
  * metadata group's leader.
  *
  * @param name its name
- * @param mode how it consumes; fixed for the group's life
+ * @param mode how it consumes; fixed for a native group's life
  * @param firstVersion the version it was made with, above every version of a deleted group of the same name
  * @param version the subscriptions' version, rising with each change
  * @param revision the application's own number of the subscriptions; 0 = none
  * @param subscriptions filter by topic name; "*" = everything
  * @param seen each of these topics as it was when the group subscribed to it; unknown of old groups
  * @param copyOf identifies the clone or fork that created the group, until its first member joins; else empty
+ * @param classic whether its members are RocketMQ clients, which divide the partitions among themselves
  */
 public record ConsumerGroup(
         String name,
@@ -27,7 +28,8 @@ public record ConsumerGroup(
         long revision,
         SortedMap<String, String> subscriptions,
         SortedMap<String, TopicSeen> seen,
-        String copyOf) {
+        String copyOf,
+        boolean classic) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
@@ -44,7 +46,7 @@ public record ConsumerGroup(
             long revision,
             SortedMap<String, String> subscriptions,
             SortedMap<String, TopicSeen> seen) {
-        this(name, mode, firstVersion, version, revision, subscriptions, seen, "");
+        this(name, mode, firstVersion, version, revision, subscriptions, seen, "", false);
     }
 
     /** Whether the group was subscribed to the topic before it had that partition: all that lies there is for it. */
@@ -64,7 +66,7 @@ public record ConsumerGroup(
 
     /** Whether the metadata group assigns this group's partitions to its members. */
     public boolean isAssigned() {
-        return mode == GroupMode.QUEUE_BOUND || mode == GroupMode.EXCLUSIVE;
+        return !classic && (mode == GroupMode.QUEUE_BOUND || mode == GroupMode.EXCLUSIVE);
     }
 
     /** The same, but that it has seen all its topics, those it did not know of {@code now}. */
@@ -72,7 +74,15 @@ public record ConsumerGroup(
         return seen.size() == subscriptions.size()
                 ? this
                 : new ConsumerGroup(
-                        name, mode, firstVersion, version, revision, subscriptions, seen(subscriptions, now), copyOf);
+                        name,
+                        mode,
+                        firstVersion,
+                        version,
+                        revision,
+                        subscriptions,
+                        seen(subscriptions, now),
+                        copyOf,
+                        classic);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -99,13 +109,19 @@ public record ConsumerGroup(
                 newRevision,
                 newSubscriptions,
                 seen(newSubscriptions, now),
-                copyOf);
+                copyOf,
+                classic);
     }
 
     /** The group once a member has joined it. */
     public ConsumerGroup joined() {
         return copyOf.isEmpty()
                 ? this
-                : new ConsumerGroup(name, mode, firstVersion, version, revision, subscriptions, seen);
+                : new ConsumerGroup(name, mode, firstVersion, version, revision, subscriptions, seen, "", classic);
+    }
+
+    /** The same as a classic group in that mode. */
+    public ConsumerGroup asClassic(GroupMode newMode) {
+        return new ConsumerGroup(name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true);
     }
 }

@@ -26,6 +26,9 @@ public final class FeatureLevel {
     /** From here on queue-bound and exclusive groups have dead letters. */
     public static final int OWNER_DEAD_LETTERS = 3;
 
+    /** From here on there are groups of RocketMQ clients, and names may contain a vertical bar. */
+    public static final int CLASSIC_GROUPS = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

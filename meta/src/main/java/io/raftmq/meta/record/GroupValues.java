@@ -18,7 +18,8 @@ public final class GroupValues {
                 .setFirstVersion(group.firstVersion())
                 .setVersion(group.version())
                 .setRevision(group.revision())
-                .setCopyOf(group.copyOf());
+                .setCopyOf(group.copyOf())
+                .setClassic(group.classic());
         group.subscriptions().forEach((topic, filter) -> value.addSubscriptions(subscription(group, topic, filter)));
         return value.build();
     }
@@ -56,6 +57,7 @@ public final class GroupValues {
                 value.getRevision(),
                 subscriptions,
                 seen,
-                value.getCopyOf());
+                value.getCopyOf(),
+                value.getClassic());
     }
 }

@@ -2,6 +2,8 @@ package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetaException;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.regex.Pattern;
 
 /** The bounds of everything that comes from outside, and the refusals when it breaks them. */
@@ -33,7 +35,7 @@ final class Bounds {
     static final int MAX_PEERS = 100;
     static final int MAX_DAMAGED = 1_000;
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%-]{1,127}");
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]{1,127}");
     /** No "%", which begins the names that the cluster itself uses, and nothing that means something in a login. */
     private static final Pattern USER = Pattern.compile("[a-zA-Z0-9_.@-]{1,127}");
 
@@ -43,12 +45,22 @@ final class Bounds {
     private Bounds() {}
 
     /** A topic's or group's name. */
-    static String name(String what, String name) {
+    static String name(String what, String name, MetadataImage image) {
+        if (name(what, name).contains("|") && image.featureLevel() < FeatureLevel.CLASSIC_GROUPS) {
+            throw new MetaException(
+                    ErrorCode.INVALID_NAME,
+                    what + " name " + quoted(name) + " contains \"|\", which needs feature level "
+                            + FeatureLevel.CLASSIC_GROUPS + "; the cluster has " + image.featureLevel());
+        }
+        return name;
+    }
+
+    private static String name(String what, String name) {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
                     what + " name " + quoted(name)
-                            + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . % -, and neither \".\" nor \"..\"");
+                            + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ . % | -, and neither \".\" nor \"..\"");
         }
         return name;
     }

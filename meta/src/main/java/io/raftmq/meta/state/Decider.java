@@ -21,6 +21,7 @@ import io.raftmq.client.wire.proto.ListUsersRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
@@ -99,6 +100,10 @@ public final class Decider {
 
         GroupRules groups = new GroupRules(sessionMs);
         on(ApiKey.SUBSCRIBE, SubscribeRequest.class, groups::subscribe);
+        on(
+                ApiKey.REGISTER_CLASSIC_GROUP,
+                RegisterClassicGroupRequest.class,
+                new ClassicGroupRules(sessionMs)::register);
         on(ApiKey.COPY_GROUP, CopyGroupRequest.class, GroupCopyRules::copy);
         on(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.class, groups::unsubscribe);
         on(ApiKey.LIST_GROUPS, ListGroupsRequest.class, (request, image, m, now) -> groups.list(image));

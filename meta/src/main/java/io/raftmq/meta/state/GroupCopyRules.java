@@ -8,12 +8,15 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.TopicSeen;
 import io.raftmq.meta.proto.GroupConfigured;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupSettingsValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Registers the target of a clone or fork. The client then copies the progress partition by partition and may be interrupted, so a
@@ -25,12 +28,18 @@ final class GroupCopyRules {
 
     static Decision copy(CopyGroupRequest request, MetadataImage image, LeaderMemory memory, long now) {
         ConsumerGroup source = GroupRules.present(image, request.getSource());
-        String name = Bounds.name("group", request.getTarget());
+        String name = Bounds.name("group", request.getTarget(), image);
         if (source.mode() == GroupMode.BROADCAST) {
             throw new MetaException(
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + source.name() + " is a broadcast group: its members have offsets, it has none to copy");
         }
+        SortedMap<String, String> subscriptions = new TreeMap<>(source.subscriptions());
+        if (source.classic()) {
+            subscriptions.remove("%RETRY%" + source.name()); // the copy has a retry topic of its own
+        }
+        SortedMap<String, TopicSeen> seen = new TreeMap<>(source.seen());
+        seen.keySet().retainAll(subscriptions.keySet());
         String mark = source.name() + '@' + request.getAtMs();
         ConsumerGroup existing = image.groups().get(name);
         if (existing != null) {
@@ -38,7 +47,7 @@ final class GroupCopyRules {
                     || mark.equals(memory.members().copyOf(name));
             if (marked
                     && existing.mode() == source.mode()
-                    && existing.subscriptions().equals(source.subscriptions())) {
+                    && existing.subscriptions().equals(subscriptions)) {
                 return Decision.unchanged(
                         CopyGroupResponse.newBuilder().setRepeat(true).build());
             }
@@ -57,9 +66,10 @@ final class GroupCopyRules {
                 version,
                 version,
                 source.revision(),
-                source.subscriptions(),
-                source.seen(),
-                stored ? mark : "");
+                subscriptions,
+                seen,
+                stored ? mark : "",
+                source.classic());
         GroupRules.checkRoom(made, image);
         List<MetaRecord> records = new ArrayList<>(List.of(GroupRules.subscribed(made)));
         GroupSettings settings = image.groupSettings().get(source.name());

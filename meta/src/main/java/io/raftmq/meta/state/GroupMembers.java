@@ -2,6 +2,7 @@ package io.raftmq.meta.state;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +30,9 @@ public final class GroupMembers {
 
     /** The marks of copies that no member has joined, where the feature level does not allow storing them. */
     private final Map<String, String> copies = new HashMap<>();
+
+    /** Of classic groups, as reported with their members. */
+    private final Map<String, List<String>> conflicts = new HashMap<>();
 
     GroupMembers(long sessionMs, long now) {
         this.sessionMs = sessionMs;
@@ -59,6 +63,17 @@ public final class GroupMembers {
         if (gone != null) {
             gone.remove(member);
         }
+    }
+
+    /** Replaces all members of a classic group. */
+    void reported(String group, List<String> members, List<String> theirConflicts, long version, long now) {
+        lastSeen.remove(group);
+        members.forEach(member -> seen(group, member, version, null, now));
+        conflicts.put(group, List.copyOf(theirConflicts));
+    }
+
+    List<String> conflicts(String group) {
+        return lastSeen.containsKey(group) ? conflicts.getOrDefault(group, List.of()) : List.of();
     }
 
     void left(String group, String member, long now) {
@@ -119,6 +134,7 @@ public final class GroupMembers {
     void expire(long now) {
         lastSeen.values().forEach(members -> members.values().removeIf(seen -> now - seen.at() >= sessionMs));
         lastSeen.values().removeIf(Map::isEmpty);
+        conflicts.keySet().retainAll(lastSeen.keySet());
         if (now - leaderSince >= sessionMs) {
             seenCreated.clear();
             departed.clear();

@@ -45,12 +45,12 @@ final class GroupRules {
     }
 
     Decision subscribe(SubscribeRequest request, MetadataImage image, LeaderMemory memory, long now) {
-        String name = Bounds.name("group", request.getGroup());
+        String name = Bounds.name("group", request.getGroup(), image);
         String member = Bounds.id("member", request.getMember());
         Bounds.check(request.getMode() != GroupMode.UNRECOGNIZED, "unknown consumer group mode");
         Bounds.check(request.getRevision() >= 0, "revision must not be negative");
         Bounds.atMost("released partitions", request.getReleasedCount(), Bounds.MAX_PARTITIONS_PER_TOPIC);
-        SortedMap<String, String> wanted = subscriptions(request);
+        SortedMap<String, String> wanted = subscriptions(request, image);
         SortedSet<String> others = memory.members().live(name, now);
         others.remove(member);
         Bounds.atMost("members of group " + name, others.size() + 1, Bounds.MAX_MEMBERS_PER_GROUP);
@@ -127,7 +127,7 @@ final class GroupRules {
                         + ": subscribe to fewer topics, use shorter filters, or delete unused groups");
     }
 
-    private static TopicSeen seen(MetadataImage image, String topic) {
+    static TopicSeen seen(MetadataImage image, String topic) {
         return TopicSeen.of(image.topic(topic).orElse(null));
     }
 
@@ -140,6 +140,11 @@ final class GroupRules {
             SortedSet<String> others,
             LeaderMemory memory,
             long now) {
+        if (known.classic()) {
+            throw new MetaException(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + known.name() + " belongs to RocketMQ clients: use another group, or delete it first");
+        }
         if (known.mode() != request.getMode()) {
             throw new MetaException(
                     ErrorCode.WRONG_GROUP_MODE,
@@ -196,6 +201,8 @@ final class GroupRules {
                 .setSettings(GroupSettingsAnswers.of(image.settingsOf(group.name())))
                 .setGroup(group.name())
                 .setMode(group.mode())
+                .setClassic(group.classic())
+                .addAllConflicts(memory.members().conflicts(group.name()))
                 .setSubscriptionVersion(group.version())
                 .setRevision(group.revision())
                 .setAssignmentVersion(image.assignment(group).version())
@@ -263,11 +270,11 @@ final class GroupRules {
         }
     }
 
-    private static SortedMap<String, String> subscriptions(SubscribeRequest request) {
+    private static SortedMap<String, String> subscriptions(SubscribeRequest request, MetadataImage image) {
         Bounds.range("the number of subscriptions", request.getSubscriptionsCount(), 1, Bounds.MAX_SUBSCRIPTIONS);
         SortedMap<String, String> wanted = new TreeMap<>();
         for (Subscription subscription : request.getSubscriptionsList()) {
-            String topic = Bounds.name("topic", subscription.getTopic());
+            String topic = Bounds.name("topic", subscription.getTopic(), image);
             String filter = subscription.getFilter().isEmpty() ? "*" : subscription.getFilter();
             Bounds.check(
                     filter.length() <= Bounds.MAX_FILTER_CHARS,

@@ -12,7 +12,7 @@ import io.raftmq.meta.record.GroupSettingsValues;
 /** Decides about the settings of consumer groups. They may be set before the group's first member comes. */
 final class GroupSettingsRules {
     Decision alter(AlterGroupRequest request, MetadataImage image) {
-        String name = Bounds.name("group", request.getGroup());
+        String name = Bounds.name("group", request.getGroup(), image);
         GroupSettings now = image.settingsOf(name);
         GroupSettings wanted = GroupLimits.changed(now, request.getChange());
         AlterGroupResponse answer = AlterGroupResponse.newBuilder()

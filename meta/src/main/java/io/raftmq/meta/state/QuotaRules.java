@@ -22,7 +22,7 @@ final class QuotaRules {
         if (asked.getKind() == QuotaKind.UNRECOGNIZED) {
             throw new MetaException(ErrorCode.INVALID_ARGUMENT, "unknown kind of quota");
         }
-        String name = name(asked);
+        String name = name(asked, image);
         Quota now = image.quotas().get(Quota.key(asked.getKind(), name));
         AlterQuotaResponse done = AlterQuotaResponse.getDefaultInstance();
         if (request.getDelete()) {
@@ -68,13 +68,13 @@ final class QuotaRules {
         return Decision.unchanged(answer.build());
     }
 
-    private static String name(io.raftmq.client.wire.proto.Quota asked) {
+    private static String name(io.raftmq.client.wire.proto.Quota asked, MetadataImage image) {
         if (asked.getName().equals(Quota.EACH)) {
             return Quota.EACH;
         }
         return switch (asked.getKind()) {
-            case QUOTA_TOPIC -> Bounds.name("topic", asked.getName());
-            case QUOTA_GROUP -> Bounds.name("group", asked.getName());
+            case QUOTA_TOPIC -> Bounds.name("topic", asked.getName(), image);
+            case QUOTA_GROUP -> Bounds.name("group", asked.getName(), image);
             default -> Bounds.id("client", asked.getName());
         };
     }

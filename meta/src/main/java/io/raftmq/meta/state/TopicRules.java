@@ -36,7 +36,7 @@ final class TopicRules {
     private static final String DEAD_LETTERS = "%DLQ%";
 
     Decision create(CreateTopicRequest request, MetadataImage image, NodeReports reports) {
-        String name = Bounds.name("topic", request.getName());
+        String name = Bounds.name("topic", request.getName(), image);
         if (name.startsWith(DEAD_LETTERS)) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,

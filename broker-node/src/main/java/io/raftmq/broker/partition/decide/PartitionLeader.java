@@ -72,6 +72,7 @@ public final class PartitionLeader {
     private final LeaseDecider lease;
     private final OffsetDecider offset;
     private final MemberDecider members;
+    private final ClassicDecider classic;
     private final IdleGroupDecider idleGroups;
     private final CopyDecider copy;
     private final TrimDecider trim;
@@ -112,6 +113,7 @@ public final class PartitionLeader {
         receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener);
+        classic = new ClassicDecider(pipeline, applied, opener);
         idleGroups = new IdleGroupDecider(pipeline, applied, opener);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters);
@@ -297,6 +299,11 @@ public final class PartitionLeader {
      */
     public Decision<CommittedOffset> decideAcquire(AcquireRequest request, long version, long nowMs) {
         return offset.decideAcquire(request, version, nowMs);
+    }
+
+    /** Decides for the groups of RocketMQ clients. */
+    public ClassicDecider classic() {
+        return classic;
     }
 
     /** Adds a dead letter for a partition's owner; false for a repeat. FENCED, POSITION_RESET, MESSAGE_GONE, BUSY. */

@@ -5,6 +5,7 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.ResetOffsetResponse;
@@ -31,6 +32,18 @@ final class ResetOffsetHandler implements ApiHandler {
                 .group(request.getGroup())
                 .map(ConsumerGroup::mode)
                 .orElse(GroupMode.QUEUE_BOUND);
+        if (mode == GroupMode.BROADCAST
+                && partitions
+                        .image()
+                        .group(request.getGroup())
+                        .filter(ConsumerGroup::classic)
+                        .isPresent()) {
+            call.fail(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + request.getGroup()
+                            + " is a broadcast group of RocketMQ clients, which keep their offsets in local files");
+            return;
+        }
         long version = partitions.subscriptionVersion(request.getGroup());
         partition.submit(call, leader -> {
             if (leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {

@@ -31,6 +31,7 @@ public final class GroupFilters {
     /** The filter; or null, and the call is failed. A group that never registered has none, nor have dead letters. */
     public @Nullable Filter get(Call call, ReceiveRequest request) {
         MetadataImage now = image.get();
+        GroupNames.requireNative(now, request.getGroup());
         ConsumerGroup group = now.groups().get(request.getGroup());
         long known = group == null ? 0 : group.version();
         long asked = request.getSubscriptionVersion();

@@ -1,10 +1,21 @@
 package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.model.MetadataImage;
 
 /** The name under which a partition knows who consumes. */
 public final class GroupNames {
     private GroupNames() {}
+
+    /** Refuses a native consumer that names a group of RocketMQ clients. */
+    public static void requireNative(MetadataImage image, String group) {
+        if (image.group(group).filter(known -> known.classic()).isPresent()) {
+            throw new InvalidRequestException(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + group + " belongs to RocketMQ clients: use another group, or delete it first");
+        }
+    }
 
     /**
      * That of a group that consumes the partition's messages, or another group's dead letters.

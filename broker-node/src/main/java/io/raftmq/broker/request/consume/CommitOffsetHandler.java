@@ -20,6 +20,7 @@ final class CommitOffsetHandler implements ApiHandler {
     public void handle(Call call) {
         CommitOffsetRequest request = call.header(CommitOffsetRequest.parser());
         GroupNames.inPartition(request.getGroup(), ""); // refuses what no group is called
+        GroupNames.requireNative(partitions.image(), request.getGroup());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             long version = partitions.subscriptionVersion(request.getGroup());

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.consume;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
@@ -21,8 +22,27 @@ final class Fences {
         return request.hasFence() ? request.getFence().getGroup() : null;
     }
 
+    /** Fails the call if the fetch has a fence that no longer holds. */
+    static boolean refuse(Call call, FetchRequest request, LeaderContext leader) {
+        ReadFence fence = request.getFence();
+        if (fence.hasClassic()) {
+            var refused = leader.leader().classic().checkPull(fence, request.getOffset(), leader.classicNow());
+            if (refused != null) {
+                leader.refuse(call, refused);
+            }
+            return refused != null;
+        }
+        ErrorCode broken = request.hasFence() ? broken(fence, leader) : null;
+        if (broken != null) {
+            call.fail(
+                    broken,
+                    "the consumer is fenced: its position in group " + fence.getGroup() + " was reset or reassigned");
+        }
+        return broken != null;
+    }
+
     /** What the reader is to be told, or null if all is as it believes. */
-    static @Nullable ErrorCode broken(ReadFence fence, LeaderContext leader) {
+    private static @Nullable ErrorCode broken(ReadFence fence, LeaderContext leader) {
         GroupStandings groups = leader.machine().groups();
         if (!fence.getMember().isEmpty()) {
             leader.leader().memberFetched(fence.getGroup(), fence.getMember(), leader.nowMs());

@@ -18,6 +18,7 @@ import io.raftmq.broker.runtime.Poll;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.ReadFence;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,16 @@ final class FetchHandler implements ApiHandler {
             return;
         }
         InvalidRequestException.require(!letters || !request.hasFence(), "a dead letter fetch cannot have a fence");
+        if (request.getFence().hasClassic()) {
+            ClassicQueueHandler.requireClassic(
+                    partitions.image(), request.getFence().getGroup());
+        }
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null || !flow.admitsReceive(call, request.getTopicUid(), Fences.group(request))) {
             return;
+        }
+        if (request.getFence().hasClassic()) {
+            commitWithPull(request.getFence(), partition);
         }
         if (letters) {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
@@ -66,6 +74,17 @@ final class FetchHandler implements ApiHandler {
         } else {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(call, leader -> leader.attemptOrPark(new FetchPoll(call, request, deadline)));
+        }
+    }
+
+    private void commitWithPull(ReadFence fence, PartitionRuntime partition) {
+        if (fence.getClassic().getCommitOffset() > 0) {
+            long version = partitions.subscriptionVersion(fence.getGroup());
+            partition.whileLeading(leader -> {
+                if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
+                    leader.leader().classic().commitWithPull(fence, version, leader.classicNow());
+                }
+            });
         }
     }
 
@@ -115,12 +134,7 @@ final class FetchHandler implements ApiHandler {
                 return Attempt.WAITING;
             }
             PartitionMachine machine = leader.machine();
-            ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), leader) : null;
-            if (broken != null) {
-                call.fail(
-                        broken,
-                        "the consumer is fenced: its position in group "
-                                + request.getFence().getGroup() + " was reset or reassigned");
+            if (Fences.refuse(call, request, leader)) {
                 return Attempt.ANSWERED;
             }
             long start = machine.logStartOffset();

@@ -90,12 +90,7 @@ final class FilteredFetch implements Poll {
             return Attempt.ANSWERED;
         }
         PartitionMachine machine = leader.machine();
-        ErrorCode broken = request.hasFence() ? Fences.broken(request.getFence(), leader) : null;
-        if (broken != null) {
-            call.fail(
-                    broken,
-                    "the consumer is fenced: its position in group "
-                            + request.getFence().getGroup() + " was reset or reassigned");
+        if (Fences.refuse(call, request, leader)) {
             return Attempt.ANSWERED;
         }
         if (position < machine.logStartOffset() || position > machine.endOffset()) {

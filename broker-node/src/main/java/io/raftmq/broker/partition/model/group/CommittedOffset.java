@@ -19,8 +19,8 @@ public record CommittedOffset(long offset, long epoch, long resets, String metad
         return new CommittedOffset(offset, newEpoch, resets, metadata);
     }
 
-    /** Moved by an operator. */
+    /** Moved by an operator. A classic group's lock stays. */
     public CommittedOffset resetTo(long newOffset) {
-        return new CommittedOffset(newOffset, epoch, resets + 1, "");
+        return new CommittedOffset(newOffset, epoch, resets + 1, ClassicQueue.noteAfterReset(this));
     }
 }

@@ -1,0 +1,198 @@
+package io.raftmq.broker.partition.decide;
+
+import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.ReadFence;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets and queue locks of classic groups. A change of a lock's holder is replicated. Renewals are only in this leader's
+ * memory, so a new leader treats every lock as renewed when it took over.
+ */
+public final class ClassicDecider {
+    /** Clients renew every 20 s, and stop consuming 30 s after the last renewal. */
+    public static final long LOCK_MS = 60_000;
+
+    private static final long PULL_COMMIT_MS = 1_000;
+
+    private final Pipeline pipeline;
+    private final PartitionState applied;
+    private final GroupOpener opener;
+
+    /** By group, in {@link Now#leadingMs}. */
+    private final Map<String, Long> renewed = new HashMap<>();
+
+    /**
+     * @param groupMs group time
+     * @param leadingMs time since this leader took over, by the monotonic clock
+     */
+    public record Now(long groupMs, long leadingMs) {}
+
+    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener) {
+        this.pipeline = pipeline;
+        this.applied = applied;
+        this.opener = opener;
+    }
+
+    /**
+     * Answers the state after the request, without a lock that has expired. Queries and locks need a read barrier first.
+     *
+     * @param version of the group's subscriptions; 0 if it is not registered
+     */
+    public Decision<ClassicQueue> decide(ClassicQueueRequest request, long version, Now now) {
+        String name = request.getGroup();
+        Decision.Refused<ClassicQueue> refused = Checks.first(pipeline.refused(), Checks.group(name));
+        if (refused != null) {
+            return refused;
+        }
+        ClassicQueue queue = find(name);
+        return switch (request.getAction()) {
+            case CLASSIC_QUERY -> unchanged(name, queue, now);
+            case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
+            case CLASSIC_LOCK -> lock(name, request.getClientId(), queue, version, now);
+            case CLASSIC_UNLOCK ->
+                queue.holder().equals(request.getClientId())
+                        ? store(name, queue.heldBy(""), version, now)
+                        : unchanged(name, queue, now);
+            case UNRECOGNIZED -> Checks.refusal("unknown action " + request.getActionValue());
+        };
+    }
+
+    private Decision<ClassicQueue> commit(ClassicQueueRequest request, ClassicQueue queue, long version, Now now) {
+        String name = request.getGroup();
+        long end = applied.head.endOffset();
+        if (request.getOffset() < 0 || request.getOffset() > end) {
+            return new Decision.Refused<>(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "offset " + request.getOffset() + " is not between 0 and the end offset " + end,
+                    0);
+        }
+        if (isFenced(name, request.getClientId(), queue, now)) {
+            return fenced(name, queue);
+        }
+        long offset = Math.max(request.getOffset(), pipeline.view().head.logStart());
+        boolean ignored = switch (request.getAction()) {
+            case CLASSIC_ADVANCE -> queue.resetPending() || offset < queue.offset();
+            case CLASSIC_SEEK -> queue.resetPending();
+            default -> false;
+        };
+        return ignored ? unchanged(name, queue, now) : store(name, queue.at(offset), version, now);
+    }
+
+    private Decision<ClassicQueue> lock(String name, String client, ClassicQueue queue, long version, Now now) {
+        Decision.Refused<ClassicQueue> refused = Checks.within("the client id's length", client.length(), 1, 255);
+        if (refused != null) {
+            return refused;
+        }
+        if (isFenced(name, client, queue, now)) {
+            return unchanged(name, queue, now);
+        }
+        if (renewed.size() > pipeline.limits().maxGroups()) {
+            renewed.keySet().removeIf(group -> opener.find(group) == null);
+        }
+        renewed.put(name, now.leadingMs());
+        return store(name, queue.heldBy(client), version, now);
+    }
+
+    /**
+     * Why a pull may not be served, or null. It is checked again whenever a parked pull is tried. A pull from the offset of a pending
+     * reset ends that reset. Nothing waits for what this appends: if it is lost, messages are only delivered again.
+     */
+    public Decision.@Nullable Refused<ClassicQueue> checkPull(ReadFence fence, long offset, Now now) {
+        String name = fence.getGroup();
+        if (fence.getClassic().getBroadcast()) {
+            return null;
+        }
+        Decision.Refused<ClassicQueue> busy = pipeline.refused();
+        ClassicQueue queue = busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
+        if (isFenced(name, fence.getClassic().getClientId(), queue, now)) {
+            return fenced(name, queue);
+        }
+        if (!queue.resetPending()) {
+            return null;
+        }
+        if (busy != null) {
+            return busy;
+        }
+        if (offset != Math.max(queue.offset(), applied.head.logStart())) {
+            return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
+        }
+        store(name, queue.resetSeen(), 0, now);
+        return null;
+    }
+
+    /** Stores the offset that a pull carries, unless the group committed less than a second ago. */
+    public void commitWithPull(ReadFence fence, long version, Now now) {
+        ClassicPull pull = fence.getClassic();
+        if (pull.getCommitOffset() <= 0 || pull.getBroadcast() || pipeline.refused() != null) {
+            return;
+        }
+        ConsumerGroup group = opener.find(fence.getGroup());
+        if (group == null || now.groupMs() - group.committedMs() >= PULL_COMMIT_MS) {
+            ClassicQueueRequest commit = ClassicQueueRequest.newBuilder()
+                    .setGroup(fence.getGroup())
+                    .setClientId(pull.getClientId())
+                    .setAction(ClassicAction.CLASSIC_ADVANCE)
+                    .setOffset(pull.getCommitOffset())
+                    .build();
+            decide(commit, version, now);
+        }
+    }
+
+    /** A client that reconnected is unknown until its next heartbeat, and may well be the holder. */
+    private boolean isFenced(String name, String client, ClassicQueue queue, Now now) {
+        return !client.isEmpty()
+                && isLocked(name, queue, now)
+                && !queue.holder().equals(client);
+    }
+
+    private boolean isLocked(String name, ClassicQueue queue, Now now) {
+        return !queue.holder().isEmpty() && now.leadingMs() - renewed.getOrDefault(name, 0L) < LOCK_MS;
+    }
+
+    private static Decision.Refused<ClassicQueue> fenced(String name, ClassicQueue queue) {
+        return new Decision.Refused<>(
+                ErrorCode.FENCED,
+                "client " + queue.holder() + " holds the lock of group " + name + " on this queue",
+                0);
+    }
+
+    private Decision<ClassicQueue> unchanged(String name, ClassicQueue queue, Now now) {
+        return pipeline.afterAll(shown(name, queue, now));
+    }
+
+    private ClassicQueue shown(String name, ClassicQueue queue, Now now) {
+        return isLocked(name, queue, now) ? queue : queue.heldBy("");
+    }
+
+    private Decision<ClassicQueue> store(String name, ClassicQueue wanted, long version, Now now) {
+        if (wanted.equals(find(name))) {
+            return unchanged(name, wanted, now);
+        }
+        long time = pipeline.time(now.groupMs());
+        ConsumerGroup group = opener.findOrOpen(name, version, time);
+        if (group == null) {
+            return opener.tooManyGroups();
+        }
+        return new Decision.Await<>(
+                pipeline.append(new CommitOffset(group.number(), wanted.stored()), time), shown(name, wanted, now));
+    }
+
+    private ClassicQueue find(String name) {
+        return of(opener.find(name));
+    }
+
+    private static ClassicQueue of(@Nullable ConsumerGroup group) {
+        CommittedOffset stored = group == null ? null : group.committed();
+        return ClassicQueue.of(stored == null ? CommittedOffset.NOTHING : stored);
+    }
+}

@@ -1,0 +1,169 @@
+package io.raftmq.broker.partition.decide;
+
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_ADVANCE;
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_LOCK;
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_OVERWRITE;
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_QUERY;
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_SEEK;
+import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_UNLOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ReadFence;
+import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ClassicDeciderTest {
+    private final TestPartition p = new TestPartition();
+    private long leadingMs;
+
+    @BeforeEach
+    void fill() {
+        p.produce(10);
+    }
+
+    private ClassicDecider.Now now() {
+        return new ClassicDecider.Now(p.now, leadingMs);
+    }
+
+    private Decision<ClassicQueue> decide(ClassicAction action, String client, long offset) {
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
+                .setGroup("g")
+                .setAction(action)
+                .setClientId(client)
+                .setOffset(offset)
+                .build();
+        return p.leader.classic().decide(request, 1, now());
+    }
+
+    private long commit(ClassicAction action, long offset) {
+        return p.committed(decide(action, "a", offset)).offset();
+    }
+
+    private String lock(String client) {
+        return p.committed(decide(CLASSIC_LOCK, client, 0)).holder();
+    }
+
+    private ErrorCode pull(String client, long offset, long commitOffset) {
+        ReadFence fence = ReadFence.newBuilder()
+                .setGroup("g")
+                .setClassic(ClassicPull.newBuilder().setClientId(client).setCommitOffset(commitOffset))
+                .build();
+        p.leader.classic().commitWithPull(fence, 1, now());
+        var refused = p.leader.classic().checkPull(fence, offset, now());
+        p.commitAll();
+        return refused == null ? null : refused.code();
+    }
+
+    private void reset(long offset) {
+        ResetOffsetRequest request =
+                ResetOffsetRequest.newBuilder().setGroup("g").setOffset(offset).build();
+        p.committed(p.leader.decideResetOffset(request, GroupMode.QUEUE_BOUND, 1, p.now));
+    }
+
+    private void failOver() {
+        p.reload();
+        p.leader = p.machine.startLeading(++p.term);
+        leadingMs = 0;
+    }
+
+    @Test
+    void onlyASeekGoesBack() {
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(-1);
+        assertThat(commit(CLASSIC_ADVANCE, 6)).isEqualTo(6);
+        assertThat(commit(CLASSIC_ADVANCE, 4)).isEqualTo(6);
+        assertThat(commit(CLASSIC_SEEK, 2)).isEqualTo(2);
+        p.refused(decide(CLASSIC_ADVANCE, "a", 11), ErrorCode.OFFSET_OUT_OF_RANGE);
+        p.refused(decide(CLASSIC_SEEK, "a", -1), ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void aQueryWaitsForACommitInFlight() {
+        p.waiting(decide(CLASSIC_ADVANCE, "a", 7));
+        assertThat(p.waiting(decide(CLASSIC_QUERY, "b", 0)).answer().offset()).isEqualTo(7);
+    }
+
+    @Test
+    void pullsCommitOnceASecond() {
+        pull("a", 5, 3);
+        pull("a", 6, 4);
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(3);
+        p.now += 1_000;
+        pull("a", 7, 5);
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(5);
+    }
+
+    @Test
+    void aLockFencesOtherClientsUntilItIsReleased() {
+        assertThat(lock("a")).isEqualTo("a");
+        assertThat(lock("b")).isEqualTo("a");
+        assertThat(pull("b", 0, 0)).isEqualTo(ErrorCode.FENCED);
+        assertThat(pull("a", 0, 0)).isNull();
+        p.refused(decide(CLASSIC_ADVANCE, "b", 3), ErrorCode.FENCED);
+        assertThat(p.committed(decide(CLASSIC_UNLOCK, "b", 0)).holder()).isEqualTo("a");
+
+        p.committed(decide(CLASSIC_UNLOCK, "a", 0));
+        assertThat(lock("b")).isEqualTo("b");
+    }
+
+    @Test
+    void renewalsWriteNothingAndALockExpiresAMinuteAfterTheLast() {
+        lock("a");
+        long index = p.index;
+        leadingMs = 20_000;
+        lock("a");
+        assertThat(p.index).isEqualTo(index);
+
+        leadingMs = 79_999;
+        assertThat(lock("b")).isEqualTo("a");
+        leadingMs = 80_000;
+        assertThat(pull("b", 0, 0)).isNull();
+        assertThat(lock("b")).isEqualTo("b");
+        assertThat(lock("a")).isEqualTo("b");
+    }
+
+    @Test
+    void aNewLeaderCountsFromItsOwnStart() {
+        lock("a");
+        p.now += 600_000;
+        failOver();
+        leadingMs = 59_999;
+        assertThat(lock("b")).isEqualTo("a");
+        leadingMs = 60_000;
+        assertThat(lock("b")).isEqualTo("b");
+    }
+
+    @Test
+    void aResetKeepsTheLockAndDropsCommitsUntilItsOffsetIsPulled() {
+        lock("a");
+        commit(CLASSIC_ADVANCE, 8);
+        reset(2);
+        failOver();
+        p.now += 5_000;
+
+        assertThat(lock("b")).isEqualTo("a");
+        assertThat(pull("a", 9, 9)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_SEEK, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_OVERWRITE, 3)).isEqualTo(3);
+        assertThat(pull("a", 2, 0)).isEqualTo(ErrorCode.POSITION_RESET);
+
+        assertThat(pull("a", 3, 0)).isNull();
+        assertThat(pull("a", 5, 0)).isNull();
+        assertThat(commit(CLASSIC_ADVANCE, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void aResetBeforeTheFirstCommitAlsoMovesAConsumer() {
+        reset(4);
+        assertThat(pull("a", 0, 0)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(pull("a", 4, 0)).isNull();
+    }
+}

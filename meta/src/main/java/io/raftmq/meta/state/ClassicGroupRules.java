@@ -1,0 +1,117 @@
+package io.raftmq.meta.state;
+
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicMembers;
+import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetaException;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Registers the groups of RocketMQ clients. The gateways keep their membership and report it here, so that the name is taken and
+ * the group can be described, reset, cloned and deleted like any other. No consumer waits for this.
+ */
+final class ClassicGroupRules {
+    private static final int MAX_CONFLICTS = 10;
+    private static final int MAX_CONFLICT_CHARS = 1_024;
+
+    private final RegisterClassicGroupResponse response;
+
+    ClassicGroupRules(int sessionMs) {
+        response = RegisterClassicGroupResponse.newBuilder()
+                .setSessionMs(sessionMs)
+                .build();
+    }
+
+    Decision register(RegisterClassicGroupRequest request, MetadataImage image, LeaderMemory memory, long now) {
+        Bounds.check(
+                image.featureLevel() >= FeatureLevel.CLASSIC_GROUPS,
+                "groups of RocketMQ clients need feature level " + FeatureLevel.CLASSIC_GROUPS + "; the cluster has "
+                        + image.featureLevel());
+        String name = Bounds.name("group", request.getGroup(), image);
+        ClassicMembers members = checked(request.getMembers());
+        ConsumerGroup known = image.groups().get(name);
+        if (known != null && !known.classic()) {
+            throw new MetaException(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + name + " belongs to native clients: use another group, or delete it first");
+        }
+        if (known == null && request.hasMembers() && request.getSubscriptionsCount() == 0) {
+            return Decision.unchanged(response);
+        }
+        ConsumerGroup group = known == null ? created(request, image) : changed(known, request, image);
+        if (members.getIdsCount() > 0) {
+            group = group.joined().asClassic(members.getBroadcast() ? GroupMode.BROADCAST : GroupMode.QUEUE_BOUND);
+        }
+        if (known == null || known.subscribedChars() < group.subscribedChars()) {
+            GroupRules.checkRoom(group, image);
+        }
+        if (known == null) {
+            memory.members().created(name, now);
+        }
+        if (request.hasMembers()) {
+            memory.members().reported(name, members.getIdsList(), members.getConflictsList(), group.version(), now);
+        }
+        return group.equals(known)
+                ? Decision.unchanged(response)
+                : new Decision(List.of(GroupRules.subscribed(group)), after -> response);
+    }
+
+    private static ClassicMembers checked(ClassicMembers members) {
+        Bounds.atMost("members", members.getIdsCount(), Bounds.MAX_MEMBERS_PER_GROUP);
+        members.getIdsList().forEach(id -> Bounds.id("member", id));
+        Bounds.atMost("conflicts", members.getConflictsCount(), MAX_CONFLICTS);
+        members.getConflictsList()
+                .forEach(text -> Bounds.atMost("characters in a conflict", text.length(), MAX_CONFLICT_CHARS));
+        return members;
+    }
+
+    private static ConsumerGroup created(RegisterClassicGroupRequest request, MetadataImage image) {
+        Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
+        long version = image.cluster().subscriptionFloor() + 1;
+        SortedMap<String, String> wanted = subscriptions(Map.of(), request, image);
+        return new ConsumerGroup(
+                        request.getGroup(),
+                        GroupMode.QUEUE_BOUND,
+                        version,
+                        version,
+                        0,
+                        wanted,
+                        new TreeMap<>(),
+                        "",
+                        true)
+                .seeing(topic -> GroupRules.seen(image, topic));
+    }
+
+    private static ConsumerGroup changed(
+            ConsumerGroup known, RegisterClassicGroupRequest request, MetadataImage image) {
+        SortedMap<String, String> wanted =
+                subscriptions(request.getMembers().getAllTopics() ? Map.of() : known.subscriptions(), request, image);
+        return wanted.equals(known.subscriptions())
+                ? known
+                : known.with(0, wanted, topic -> GroupRules.seen(image, topic));
+    }
+
+    private static SortedMap<String, String> subscriptions(
+            Map<String, String> kept, RegisterClassicGroupRequest request, MetadataImage image) {
+        SortedMap<String, String> wanted = new TreeMap<>(kept);
+        for (ClassicSubscription subscription : request.getSubscriptionsList()) {
+            String topic = Bounds.name("topic", subscription.getTopic(), image);
+            String filter = subscription.getFilter().isEmpty() ? "*" : subscription.getFilter();
+            Bounds.atMost("characters in the filter of topic " + topic, filter.length(), Bounds.MAX_FILTER_CHARS);
+            if (request.hasMembers() || !wanted.containsKey(topic)) {
+                wanted.put(topic, filter);
+            }
+            Bounds.atMost("subscriptions", wanted.size(), Bounds.MAX_SUBSCRIPTIONS);
+        }
+        return wanted;
+    }
+}
