@@ -105,6 +105,12 @@ public final class BrokerNode implements AutoCloseable {
         return Optional.ofNullable(serving().rocketMq()).map(RemotingGateway::nameServerAddress);
     }
 
+    /** Null if the gateway is off. */
+    @Nullable
+    RemotingGateway rocketMq() {
+        return serving().rocketMq();
+    }
+
     private NodeAssembly.Serving serving() {
         return Objects.requireNonNull(serving, "the node has not started");
     }

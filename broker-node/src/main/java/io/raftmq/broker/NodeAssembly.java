@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.SecretResealer;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ImageWaits;
@@ -224,6 +225,7 @@ final class NodeAssembly {
             store.stateChecks().start(config.limits().stateCheckInterval());
         }
         access.serve(storage.meta());
+        SecretResealer.start(access, storage.meta(), storage.timer());
         if (config.storage().scrubInterval().toMillis() > 0) {
             store.scrubber()
                     .schedule(config.storage().scrubInterval(), config.storage().scrubRate());

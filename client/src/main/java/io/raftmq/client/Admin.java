@@ -314,6 +314,18 @@ public interface Admin {
     User createUser(User user, char[] password);
 
     /**
+     * Creates a user that RocketMQ clients can use too: their access key is the user's name, and their secret key is the
+     * signing secret. Unlike a password, the secret itself is sent to the cluster, so use TLS.
+     *
+     * @param signingSecret 8 to 256 bytes as UTF-8
+     * @throws RaftMqException as {@link #createUser(User, char[])}; FEATURE_LEVEL below feature level 3
+     */
+    default User createUser(User user, char[] password, char[] signingSecret) {
+        createUser(user, password);
+        return alterUser(user.name(), new UserChange(null, null, User.Grants.NONE, User.Grants.NONE, signingSecret));
+    }
+
+    /**
      * Changes a user. The change applies to the user's open connections from their next request. A new password
      * invalidates those connections.
      *

@@ -7,8 +7,15 @@ import java.util.List;
  *
  * @param administrator whether the user may do everything
  * @param grants the permissions of a user that is not an administrator
+ * @param hasSigningSecret whether RocketMQ clients can sign requests as this user; reported by the cluster, and ignored when
+ *     creating a user
  */
-public record User(String name, boolean administrator, Grants grants) {
+public record User(String name, boolean administrator, Grants grants, boolean hasSigningSecret) {
+    /** A user without a signing secret. */
+    public User(String name, boolean administrator, Grants grants) {
+        this(name, administrator, grants, false);
+    }
+
     /**
      * A user's permissions. Each entry is a name, or a prefix followed by {@code *}; {@code *} alone matches any name.
      *

@@ -10,10 +10,22 @@ import org.jspecify.annotations.Nullable;
  * @param administrator the new administrator flag, or null to keep the current one
  * @param grant permissions to add
  * @param revoke permissions to remove; a pattern must be written exactly as it was granted
+ * @param signingSecret the new secret for RocketMQ clients (see {@link Admin#createUser(User, char[], char[])}); empty to
+ *     remove the current one, or null to keep it
  */
 public record UserChange(
-        char @Nullable [] password, @Nullable Boolean administrator, User.Grants grant, User.Grants revoke) {
-    /** Returns a description that omits the password. */
+        char @Nullable [] password,
+        @Nullable Boolean administrator,
+        User.Grants grant,
+        User.Grants revoke,
+        char @Nullable [] signingSecret) {
+    /** A change that keeps the signing secret. */
+    public UserChange(
+            char @Nullable [] password, @Nullable Boolean administrator, User.Grants grant, User.Grants revoke) {
+        this(password, administrator, grant, revoke, null);
+    }
+
+    /** Returns a description that omits the password and the signing secret. */
     @Override
     public String toString() {
         return "UserChange[administrator=" + administrator + ", grant=" + grant + ", revoke=" + revoke + "]";

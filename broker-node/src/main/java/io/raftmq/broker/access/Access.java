@@ -31,6 +31,7 @@ public final class Access {
 
     private final Mode mode;
     private final @Nullable ClusterKey key;
+    private final @Nullable SecretSeal seal;
     private final LoginCounters counters = new LoginCounters();
     private final WrongPasswords wrongPasswords = new WrongPasswords(System::nanoTime);
     private volatile @Nullable MetadataService meta;
@@ -38,6 +39,7 @@ public final class Access {
     public Access(Mode mode, @Nullable ClusterKey key) {
         this.mode = mode;
         this.key = key;
+        this.seal = key == null ? null : new SecretSeal(key);
     }
 
     /**
@@ -62,6 +64,11 @@ public final class Access {
     /** By which this node and others know each other; null if it has none. */
     public @Nullable ClusterKey key() {
         return key;
+    }
+
+    /** Only where authentication is on. */
+    public SecretSeal seal() {
+        return Objects.requireNonNull(seal, "authentication is off");
     }
 
     public LoginCounters counters() {

@@ -28,6 +28,7 @@ public final class Connection implements Caller {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
     private volatile boolean fromNode;
+    private volatile boolean paused;
     private volatile String clientId = "";
 
     Connection(Channel channel, InetAddress address, RequestMemory memory, int maxInFlight, long maxInFlightBytes) {
@@ -121,6 +122,12 @@ public final class Connection implements Caller {
         settleReading();
     }
 
+    /** Stops reading whatever the bounds allow, or ends such a pause. */
+    public void pauseReading(boolean pause) {
+        paused = pause;
+        settleReading();
+    }
+
     void close() {
         channel.close();
     }
@@ -132,7 +139,10 @@ public final class Connection implements Caller {
 
     /** Reads on or stops reading, as the bounds and the socket's own buffer say. Called whenever one of them moved. */
     void settleReading() {
-        boolean read = inFlight.get() < maxInFlight && inFlightBytes.get() < maxInFlightBytes && channel.isWritable();
+        boolean read = !paused
+                && inFlight.get() < maxInFlight
+                && inFlightBytes.get() < maxInFlightBytes
+                && channel.isWritable();
         if (read == channel.config().isAutoRead()) {
             return;
         }

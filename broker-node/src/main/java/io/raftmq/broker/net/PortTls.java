@@ -83,9 +83,18 @@ public final class PortTls implements AutoCloseable {
 
     /** Guards a connection that was taken; costs nothing until its first byte is there. */
     void guardTaken(ChannelPipeline pipeline) {
+        detect(pipeline, required);
+    }
+
+    /** As {@link #guardTaken}, for a protocol that refuses plaintext clients itself. */
+    void offer(ChannelPipeline pipeline) {
+        detect(pipeline, false);
+    }
+
+    private void detect(ChannelPipeline pipeline, boolean refusePlaintext) {
         TlsSide side = taken;
         if (side != null) {
-            pipeline.addLast(new FirstByte(() -> side.taken(handshakes, PATIENCE), required));
+            pipeline.addLast(new FirstByte(() -> side.taken(handshakes, PATIENCE), refusePlaintext));
         }
     }
 

@@ -3,7 +3,10 @@ package io.raftmq.broker.net;
 import io.netty.channel.socket.SocketChannel;
 import io.raftmq.client.wire.FrameDecoder;
 
-/** Another protocol on a port of its own. Its connections share the client port's TLS settings and limits. */
+/**
+ * Another protocol on a port of its own. Its connections share the client port's TLS settings and limits. With
+ * {@code client.tls=require} the protocol must refuse plaintext connections, in a form that its clients can read.
+ */
 @FunctionalInterface
 public interface Protocol {
     /**

@@ -27,7 +27,7 @@ public final class RequestMemory {
         used.addAndGet(-bytes);
     }
 
-    long bound() {
+    public long bound() {
         return bound;
     }
 

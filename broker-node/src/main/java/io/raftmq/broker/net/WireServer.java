@@ -187,7 +187,7 @@ public final class WireServer implements AutoCloseable {
             channel.close();
             return;
         }
-        tls.guardTaken(channel.pipeline());
+        tls.offer(channel.pipeline());
         serve(channel, remote.getAddress(), group, Call::abandon, protocol);
     }
 

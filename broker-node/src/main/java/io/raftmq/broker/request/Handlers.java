@@ -42,7 +42,7 @@ public final class Handlers {
                 identity,
                 access,
                 () -> node.meta().image().featureLevel());
-        MetadataHandlers.register(table, node);
+        MetadataHandlers.register(table, node, access);
         ProduceHandlers.register(table, node, shared);
         ConsumeHandlers.register(table, node, shared);
         AdminHandlers.register(table, node, shared);

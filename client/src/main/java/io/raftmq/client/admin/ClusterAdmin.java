@@ -297,7 +297,12 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public User createUser(User user, char[] password) {
-        return users.create(user, password);
+        return users.create(user, password, new char[0]);
+    }
+
+    @Override
+    public User createUser(User user, char[] password, char[] signingSecret) {
+        return users.create(user, password, signingSecret);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.raftmq.client.admin;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
 import io.raftmq.client.wire.ApiKey;
@@ -24,11 +26,12 @@ final class UserCalls {
         this.metadata = metadata;
     }
 
-    User create(User user, char[] password) {
+    User create(User user, char[] password, char[] signingSecret) {
         return alter(AlterUserRequest.newBuilder()
                 .setName(user.name())
                 .setAction(UserAction.USER_CREATE)
                 .setVerifier(verifier(password))
+                .setSigningSecret(new String(signingSecret))
                 .setAdministrator(user.administrator())
                 .setGrant(grants(user.grants())));
     }
@@ -45,6 +48,10 @@ final class UserCalls {
         }
         if (change.administrator() != null) {
             request.setAdministrator(change.administrator());
+        }
+        char[] secret = change.signingSecret();
+        if (secret != null) {
+            request.setSigningSecret(new String(secret)).setRemoveSigningSecret(secret.length == 0);
         }
         return alter(request);
     }
@@ -63,7 +70,17 @@ final class UserCalls {
     }
 
     private User alter(AlterUserRequest.Builder request) {
-        return from(call(request).getUser());
+        User user = from(call(request).getUser());
+        if (!request.getSigningSecret().isEmpty() && !user.hasSigningSecret()) {
+            throw new RaftMqException(
+                    FailureCode.FEATURE_LEVEL,
+                    false,
+                    false,
+                    "user " + user.name()
+                            + " was saved without the signing secret, which this cluster's version does not"
+                            + " support; upgrade all nodes");
+        }
+        return user;
     }
 
     private AlterUserResponse call(AlterUserRequest.Builder request) {
@@ -95,6 +112,7 @@ final class UserCalls {
         return new User(
                 user.getName(),
                 user.getAdministrator(),
-                new User.Grants(grants.getSendList(), grants.getReceiveList(), grants.getGroupsList()));
+                new User.Grants(grants.getSendList(), grants.getReceiveList(), grants.getGroupsList()),
+                user.getHasSigningSecret());
     }
 }

@@ -35,7 +35,15 @@ final class Passwords {
 
     /** A new user's password. */
     static New ofNewUser(@Nullable Path file) throws IOException {
-        String given = file != null ? read(file) : System.getenv("RAFTMQ_NEW_PASSWORD");
+        return givenOrGenerated(file != null ? read(file) : System.getenv("RAFTMQ_NEW_PASSWORD"));
+    }
+
+    /** A user's new signing secret. */
+    static New signingSecret(@Nullable Path file) throws IOException {
+        return givenOrGenerated(file != null ? read(file) : System.getenv("RAFTMQ_SIGNING_SECRET"));
+    }
+
+    private static New givenOrGenerated(@Nullable String given) {
         if (given != null && !given.isEmpty()) {
             return new New(given.toCharArray(), null);
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -60,17 +61,24 @@ final class UserCommand {
                             paramLabel = "FILE",
                             description = "File whose first line is the new password")
                     @Nullable
-                    Path passwordFile)
+                    Path passwordFile,
+            @Mixin SigningSecretOptions signing)
             throws IOException {
         Passwords.New password = Passwords.ofNewUser(passwordFile);
+        Passwords.New secret = signing.read();
         User user = new User(name, administrator, grants(send, receive, groups));
         try (RaftMqClient client = root.connect()) {
-            root.print(shown(client.admin().createUser(user, password.secret()), password.madeUp()));
+            User created = secret == null
+                    ? client.admin().createUser(user, password.secret())
+                    : client.admin().createUser(user, password.secret(), secret.secret());
+            root.print(shown(created, password, secret));
         }
         return ExitCodes.OK;
     }
 
-    @Command(description = "Changes a user's permissions or password, effective from the user's next request.")
+    @Command(
+            description =
+                    "Changes a user's permissions, password or signing secret, effective from the user's next request.")
     int alter(
             @Parameters(paramLabel = "NAME", description = "User name") String name,
             @Option(names = "--administrator", negatable = true, description = "Grant or revoke administrator rights")
@@ -113,16 +121,25 @@ final class UserCommand {
                             paramLabel = "FILE",
                             description = "File whose first line is the new password")
                     @Nullable
-                    Path passwordFile)
+                    Path passwordFile,
+            @Mixin SigningSecretOptions signing,
+            @Option(names = "--remove-signing-secret", description = "Remove the secret key for RocketMQ clients")
+                    boolean removeSecret)
             throws IOException {
+        Passwords.New secret = signing.read();
+        if (secret != null && removeSecret) {
+            throw new IllegalArgumentException("--remove-signing-secret cannot be combined with a new signing secret");
+        }
+        char[] newSecret = secret == null ? null : secret.secret();
         Passwords.New password = newPassword || passwordFile != null ? Passwords.ofNewUser(passwordFile) : null;
         UserChange change = new UserChange(
                 password == null ? null : password.secret(),
                 administrator,
                 grants(send, receive, groups),
-                grants(noSend, noReceive, noGroups));
+                grants(noSend, noReceive, noGroups),
+                removeSecret ? new char[0] : newSecret);
         try (RaftMqClient client = root.connect()) {
-            root.print(shown(client.admin().alterUser(name, change), password == null ? null : password.madeUp()));
+            root.print(shown(client.admin().alterUser(name, change), password, secret));
         }
         return ExitCodes.OK;
     }
@@ -141,7 +158,7 @@ final class UserCommand {
         try (RaftMqClient client = root.connect()) {
             List<User> users = client.admin().listUsers();
             root.print(Shown.of(
-                    table(users), users.stream().map(user -> json(user, null)).toList()));
+                    table(users), users.stream().map(user -> json(user)).toList()));
         }
         return ExitCodes.OK;
     }
@@ -154,7 +171,7 @@ final class UserCommand {
                     .findFirst()
                     .orElseThrow(() ->
                             new RaftMqException(FailureCode.UNKNOWN_USER, false, false, "there is no user " + name));
-            root.print(shown(found, null));
+            root.print(shown(found, null, null));
         }
         return ExitCodes.OK;
     }
@@ -169,19 +186,30 @@ final class UserCommand {
         return option == null ? List.of() : option;
     }
 
-    private static Shown shown(User user, @Nullable String madeUp) {
-        String password = madeUp == null ? "" : "\npassword (shown only once): " + madeUp;
-        return Shown.of(table(List.of(user)) + password, json(user, madeUp));
+    /** A password or secret is shown only if it was generated here. */
+    private static Shown shown(User user, Passwords.@Nullable New password, Passwords.@Nullable New secret) {
+        String text = table(List.of(user));
+        Map<String, Object> json = json(user);
+        if (password != null && password.madeUp() != null) {
+            text += "\npassword (shown only once): " + password.madeUp();
+            json.put("password", password.madeUp());
+        }
+        if (secret != null && secret.madeUp() != null) {
+            text += "\nsigning secret (shown only once): " + secret.madeUp();
+            json.put("signingSecret", secret.madeUp());
+        }
+        return Shown.of(text, json);
     }
 
     private static String table(List<User> users) {
-        Table table = new Table("USER", "SENDS TO", "RECEIVES FROM", "AS GROUPS");
+        Table table = new Table("USER", "SENDS TO", "RECEIVES FROM", "AS GROUPS", "SIGNING SECRET");
         for (User user : users) {
+            String secret = user.hasSigningSecret() ? "yes" : "no";
             if (user.administrator()) {
-                table.row(user.name(), "(administrator)", "(administrator)", "(administrator)");
+                table.row(user.name(), "(administrator)", "(administrator)", "(administrator)", secret);
             } else {
                 User.Grants grants = user.grants();
-                table.row(user.name(), text(grants.send()), text(grants.receive()), text(grants.groups()));
+                table.row(user.name(), text(grants.send()), text(grants.receive()), text(grants.groups()), secret);
             }
         }
         return table.toString();
@@ -191,16 +219,14 @@ final class UserCommand {
         return names.isEmpty() ? "-" : String.join(",", names);
     }
 
-    private static Map<String, Object> json(User user, @Nullable String madeUp) {
+    private static Map<String, Object> json(User user) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", user.name());
         json.put("administrator", user.administrator());
         json.put("send", new ArrayList<>(user.grants().send()));
         json.put("receive", new ArrayList<>(user.grants().receive()));
         json.put("groups", new ArrayList<>(user.grants().groups()));
-        if (madeUp != null) {
-            json.put("password", madeUp);
-        }
+        json.put("hasSigningSecret", user.hasSigningSecret());
         return json;
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.model;
 
+import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.scram.Verifier;
 
 /**
@@ -10,6 +11,18 @@ import io.raftmq.client.wire.scram.Verifier;
  * @param send topics he may send to
  * @param receive topics he may receive from
  * @param groups consumer groups he may do it as
+ * @param sealedSecret the signing secret for RocketMQ clients, encrypted under the cluster key; empty if there is none
  */
 public record User(
-        String name, Verifier verifier, boolean administrator, NameSet send, NameSet receive, NameSet groups) {}
+        String name,
+        Verifier verifier,
+        boolean administrator,
+        NameSet send,
+        NameSet receive,
+        NameSet groups,
+        ByteString sealedSecret) {
+    /** A user without a signing secret. */
+    public User(String name, Verifier verifier, boolean administrator, NameSet send, NameSet receive, NameSet groups) {
+        this(name, verifier, administrator, send, receive, groups, ByteString.EMPTY);
+    }
+}

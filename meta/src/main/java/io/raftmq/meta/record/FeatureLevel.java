@@ -29,6 +29,9 @@ public final class FeatureLevel {
     /** From here on there are groups of RocketMQ clients, and names may contain a vertical bar. */
     public static final int CLASSIC_GROUPS = 3;
 
+    /** From here on users can have a signing secret. */
+    public static final int SIGNING_SECRETS = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

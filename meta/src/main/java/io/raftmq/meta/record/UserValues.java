@@ -20,6 +20,7 @@ public final class UserValues {
                 .addAllSend(user.send().patterns())
                 .addAllReceive(user.receive().patterns())
                 .addAllGroups(user.groups().patterns())
+                .setSealedSecret(user.sealedSecret())
                 .build();
     }
 
@@ -30,6 +31,7 @@ public final class UserValues {
                 value.getAdministrator(),
                 new NameSet(value.getSendList()),
                 new NameSet(value.getReceiveList()),
-                new NameSet(value.getGroupsList()));
+                new NameSet(value.getGroupsList()),
+                value.getSealedSecret());
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class UserRules {
     private static final int LEAST_SALT = 8;
     private static final int MOST_SALT = 64;
+    private static final int MAX_SEALED_BYTES = 512;
 
     Decision alter(AlterUserRequest request, MetadataImage image) {
         if (image.featureLevel() < FeatureLevel.USERS) {
@@ -35,6 +37,7 @@ final class UserRules {
                             + ": once every node runs this version, run raftmq cluster alter --feature-level "
                             + FeatureLevel.USERS);
         }
+        checkSecret(request, image);
         String name = Bounds.user(request.getName());
         User now = image.users().get(name);
         if (request.getAction() == UserAction.USER_DELETE) {
@@ -98,12 +101,37 @@ final class UserRules {
                 request.hasAdministrator() ? request.getAdministrator() : before.administrator(),
                 names("topic", before.send(), more.getSendList(), less.getSendList()),
                 names("topic", before.receive(), more.getReceiveList(), less.getReceiveList()),
-                names("group", before.groups(), more.getGroupsList(), less.getGroupsList()));
+                names("group", before.groups(), more.getGroupsList(), less.getGroupsList()),
+                sealedSecret(before, request));
         int grants = user.send().patterns().size()
                 + user.receive().patterns().size()
                 + user.groups().patterns().size();
         Bounds.atMost("grants", grants, Bounds.MAX_GRANTS_PER_USER);
         return user;
+    }
+
+    private static void checkSecret(AlterUserRequest request, MetadataImage image) {
+        boolean plain = !request.getSigningSecret().isEmpty();
+        if ((plain || !request.getSealedSecret().isEmpty()) && image.featureLevel() < FeatureLevel.SIGNING_SECRETS) {
+            throw new MetaException(
+                    ErrorCode.FEATURE_LEVEL,
+                    "signing secrets require feature level " + FeatureLevel.SIGNING_SECRETS + ", and the cluster is at "
+                            + image.featureLevel()
+                            + ": once every node runs this version, run raftmq cluster alter --feature-level "
+                            + FeatureLevel.SIGNING_SECRETS);
+        }
+        Bounds.check(!plain, "the signing secret was not sealed by the node that received it");
+        Bounds.range("the sealed secret's length", request.getSealedSecret().size(), 0, MAX_SEALED_BYTES);
+    }
+
+    /** Resealing under a new cluster key must not undo a change that an administrator has made meanwhile. */
+    private static ByteString sealedSecret(User before, AlterUserRequest request) {
+        if (request.getRemoveSigningSecret()) {
+            return ByteString.EMPTY;
+        }
+        ByteString expected = request.getReplacesSealedSecret();
+        boolean outdated = !expected.isEmpty() && !expected.equals(before.sealedSecret());
+        return request.getSealedSecret().isEmpty() || outdated ? before.sealedSecret() : request.getSealedSecret();
     }
 
     private static NameSet names(String what, NameSet before, List<String> more, List<String> less) {
@@ -125,6 +153,7 @@ final class UserRules {
         return UserInfo.newBuilder()
                 .setName(user.name())
                 .setAdministrator(user.administrator())
+                .setHasSigningSecret(!user.sealedSecret().isEmpty())
                 .setGrants(Grants.newBuilder()
                         .addAllSend(user.send().patterns())
                         .addAllReceive(user.receive().patterns())

@@ -19,7 +19,11 @@ final class MetadataGroupHandler implements ApiHandler {
 
     @Override
     public void handle(Call call) {
-        Message request = call.header(api.request());
+        submit(call, call.header(api.request()));
+    }
+
+    /** Answers the call with the result of this request, in place of the call's own. */
+    void submit(Call call, Message request) {
         CompletableFuture<Message> result =
                 call.caller().isFromNode() ? gateway.callHere(api, request) : gateway.call(api, request);
         result.whenComplete((answer, thrown) -> {

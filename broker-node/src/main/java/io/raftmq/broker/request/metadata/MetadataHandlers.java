@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.metadata;
 
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -11,11 +12,14 @@ import java.util.Map;
 public final class MetadataHandlers {
     private MetadataHandlers() {}
 
-    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node) {
+    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, Access access) {
         MetadataForwarder forwarder = node.metaForwarder();
         for (MetaApi<?, ?> api : MetaApi.ALL) {
             MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
             table.put(api.key(), api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler) : handler);
+            if (api.key() == ApiKey.ALTER_USER) {
+                table.put(api.key(), new AlterUserHandler(handler, access));
+            }
         }
         CreateTopicHandler createTopic =
                 new CreateTopicHandler(forwarder, node.images(), node.config().topicDefaults());

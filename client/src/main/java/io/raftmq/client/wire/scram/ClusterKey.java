@@ -97,6 +97,13 @@ public final class ClusterKey {
         return Verifier.of(asked.salted(), asked.salt(), Scram.ITERATIONS);
     }
 
+    /** A key of 32 bytes for one purpose from each key of the file, in the file's order. */
+    public List<byte[]> derive(String purpose) {
+        return secrets.stream()
+                .map(secret -> Scram.hmac(secret.salted(), "derive " + purpose))
+                .toList();
+    }
+
     /**
      * Answers another node's challenge.
      *

@@ -26,8 +26,14 @@ public final class BodyCompression {
     /** @throws RefusedException if the body is corrupt or has more than {@code limit} bytes once decompressed */
     public static byte[] decompress(int sysFlag, byte[] body, int limit) {
         byte[] plain;
-        try (InputStream in = open(sysFlag >>> 8 & 7, new ByteArrayInputStream(body))) {
+        ByteArrayInputStream source = new ByteArrayInputStream(body);
+        try (InputStream in = open(sysFlag >>> 8 & 7, source)) {
             plain = in.readNBytes(limit + 1);
+            if (plain.length <= limit && (plain.length == 0 || source.available() > 0)) {
+                // As with a preset zlib dictionary or a second LZ4 frame. Storing the part that was read would lose
+                // data.
+                throw new IOException("it is empty, or only a part of it can be read");
+            }
         } catch (IOException | RuntimeException e) {
             throw new RefusedException(
                     ResponseCode.MESSAGE_ILLEGAL, "the body cannot be decompressed: " + e.getMessage());
@@ -43,11 +49,13 @@ public final class BodyCompression {
     private static InputStream open(int type, InputStream in) throws IOException {
         return switch (type) {
             case 0, 3 -> new InflaterInputStream(in);
+            // Only one frame: each allocates up to 8 MiB of buffers, however short it is.
             case LZ4 ->
                 new LZ4FrameInputStream(
                         in,
                         LZ4Factory.safeInstance().safeDecompressor(),
-                        XXHashFactory.safeInstance().hash32());
+                        XXHashFactory.safeInstance().hash32(),
+                        true);
             case ZSTD -> new ZstdInputStreamNoFinalizer(in).setLongMax(MAX_ZSTD_WINDOW_LOG);
             default -> throw new IOException("unknown compression type " + type);
         };

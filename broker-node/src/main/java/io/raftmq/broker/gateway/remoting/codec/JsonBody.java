@@ -20,6 +20,8 @@ public final class JsonBody {
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(16)
+                    // The parser keeps some thousand field names for reuse, whoever sent them.
+                    .maxNameLength(1_024)
                     .maxTokenCount(200_000)
                     .build())
             .build();

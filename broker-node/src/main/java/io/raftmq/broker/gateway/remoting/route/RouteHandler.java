@@ -35,8 +35,11 @@ public final class RouteHandler implements CommandHandler {
             return CompletableFuture.completedFuture(Topics.AUTO_CREATE_QUEUES);
         }
         if (TopicNames.isImplicit(topic) || topic.equals(cluster) || topic.equals(cluster + "_REPLY_TOPIC")) {
-            return CompletableFuture.completedFuture(
-                    exchange.image().topic(topic).map(Topic::partitions).orElse(1));
+            return CompletableFuture.completedFuture(exchange.image()
+                    .topic(topic)
+                    .filter(known -> exchange.maySee(topic))
+                    .map(Topic::partitions)
+                    .orElse(1));
         }
         if (!exchange.maySee(TopicNames.toNative(topic))) {
             throw Topics.missing(topic);

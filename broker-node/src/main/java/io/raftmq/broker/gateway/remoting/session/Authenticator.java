@@ -4,28 +4,161 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.RequestSigner;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.meta.model.MetadataImage;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the user of a request. */
+/**
+ * Determines the user of each request of one connection. Owned by the connection's event loop.
+ *
+ * <p>The first valid signature counts as a login. A wrong one is refused after a delay, during which the connection is not read
+ * and gets no other try. A guesser need not wait for that refusal, so for a while valid first signatures from the same address
+ * are delayed too.
+ */
 final class Authenticator {
-    private final Access access;
+    private static final int DELAY_MS = 500;
 
-    Authenticator(Access access) {
+    private final Access access;
+    private final ClientConnection connection;
+    private final InetAddress address;
+
+    /** The request whose login is delayed, and those that arrived behind it. */
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+
+    private @Nullable SigningKey key;
+
+    private record Waiting(Command request, CompletableFuture<Optional<Principal>> user) {}
+
+    Authenticator(Access access, ClientConnection connection) {
         this.access = access;
+        this.connection = connection;
+        this.address = connection.remote().getAddress();
+    }
+
+    /** Whether the node requires a login, and the connection has had none. */
+    boolean needsLogin() {
+        return key == null && access.mode() == Access.Mode.REQUIRE;
+    }
+
+    /** Whether the user who logged in has since been deleted or lost that secret. */
+    boolean isRevoked() {
+        return key != null && key.owner(access.image()) == null;
     }
 
     /**
-     * @return null for an anonymous request, where the node allows those
-     * @throws RefusedException if the request may not be served
+     * The results of one user's requests complete in the order of the calls.
+     *
+     * @return empty for an anonymous request, where the node allows those; fails with {@link RefusedException}
      */
-    @Nullable
-    Principal authenticate(Command request) {
-        if (access.mode() == Access.Mode.REQUIRE) {
-            throw new RefusedException(
-                    ResponseCode.NO_PERMISSION,
-                    "this cluster requires authentication; request " + request.code() + " is refused");
+    CompletableFuture<Optional<Principal>> authenticate(Command request) {
+        boolean signed = request.fields().containsKey(RequestSigner.ACCESS_KEY)
+                || request.fields().containsKey(RequestSigner.SIGNATURE);
+        if (access.mode() == Access.Mode.OFF || (!signed && access.mode() == Access.Mode.ACCEPT)) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        return null;
+        if (!signed) {
+            access.counters().forbidden();
+            return CompletableFuture.failedFuture(new RefusedException(
+                    ResponseCode.NO_PERMISSION,
+                    "this cluster requires signed requests: give the client an AclClientRPCHook with a user's name and"
+                            + " signing secret"));
+        }
+        Waiting call = new Waiting(request, new CompletableFuture<>());
+        if (!settle(call)) {
+            waiting.add(call);
+            if (waiting.size() == 1) {
+                logIn(request);
+            }
+        }
+        return call.user();
+    }
+
+    /** Decides a request of the user who has logged in; false for any other request. */
+    private boolean settle(Waiting call) {
+        SigningKey known = key;
+        Principal user = known != null && known.isNamedBy(call.request()) ? known.owner(access.image()) : null;
+        if (known == null || user == null) {
+            return false;
+        }
+        if (known.signed(call.request())) {
+            call.user().complete(Optional.of(user));
+        } else {
+            countFailure(call.request());
+            call.user().completeExceptionally(wrongSignature());
+        }
+        return true;
+    }
+
+    private void logIn(Command request) {
+        SigningKey proved = SigningKey.provedBy(request, access.seal(), access.image());
+        if (proved != null && !access.wrongPasswords().cameLatelyFrom(address)) {
+            accept(proved);
+            return;
+        }
+        if (proved == null) {
+            access.wrongPasswords().cameFrom(address);
+        }
+        connection.pauseReading(true);
+        Runnable conclude = proved == null ? () -> confirmFailure(request) : () -> accept(proved);
+        var unused = connection.loop().schedule(conclude, DELAY_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The user or the secret may be so new that only the metadata leader knows it. */
+    private void confirmFailure(Command request) {
+        CompletableFuture<MetadataImage> newest =
+                connection.isOpen() ? access.newest() : CompletableFuture.completedFuture(access.image());
+        var unused = newest.whenCompleteAsync(
+                (image, thrown) -> {
+                    SigningKey proved =
+                            SigningKey.provedBy(request, access.seal(), thrown == null ? image : access.image());
+                    if (proved != null) {
+                        accept(proved);
+                        return;
+                    }
+                    countFailure(request);
+                    resume(thrown == null ? wrongSignature() : noLeader());
+                },
+                connection.loop());
+    }
+
+    private void accept(SigningKey proved) {
+        key = proved;
+        access.counters().loggedIn();
+        resume(wrongSignature());
+    }
+
+    /** @param refusal for the waiting requests that are not of the user who has logged in */
+    private void resume(RefusedException refusal) {
+        while (!waiting.isEmpty()) {
+            Waiting call = waiting.remove();
+            if (!settle(call)) {
+                call.user().completeExceptionally(refusal);
+            }
+        }
+        connection.pauseReading(false);
+    }
+
+    private void countFailure(Command request) {
+        access.counters().failed(request.text(RequestSigner.ACCESS_KEY, ""), address);
+    }
+
+    private static RefusedException wrongSignature() {
+        return new RefusedException(
+                ResponseCode.NO_PERMISSION,
+                "wrong access key or signature; the access key is a user's name, and the secret key is that user's signing"
+                        + " secret, not the password");
+    }
+
+    private static RefusedException noLeader() {
+        return new RefusedException(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "the signature matches no user that this node knows, and the metadata group has no leader to confirm that");
     }
 }

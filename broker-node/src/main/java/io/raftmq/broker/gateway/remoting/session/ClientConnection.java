@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -20,6 +21,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The connection of a RocketMQ client. Thread-safe; its state belongs to its event loop. */
 public final class ClientConnection {
     private static final int MAX_AWAITED = 64;
+
+    /** With this many bytes unsent, a connection gets no more large responses. */
+    private static final long MAX_UNSENT_BYTES = 16 << 20;
+
+    private static final int SMALL_BODY = 4 << 10;
 
     private final Channel channel;
     private final Connection limits;
@@ -116,6 +122,18 @@ public final class ClientConnection {
         }
     }
 
+    boolean isEncrypted() {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
+    void pauseReading(boolean pause) {
+        limits.pauseReading(pause);
+    }
+
+    void close() {
+        var unused = channel.close();
+    }
+
     /** Counts a request against the connection's and the node's limits; false if the node's memory is full. */
     boolean take(int bytes) {
         return limits.take(bytes);
@@ -125,6 +143,10 @@ public final class ClientConnection {
     void finish(Command request, Command response, int bytes) {
         if (request.isOneWay()) {
             limits.forget(bytes);
+        } else if (response.body().length > SMALL_BODY && channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
+            Command busy =
+                    request.response(ResponseCode.SYSTEM_BUSY).withRemark("the client is not reading its responses");
+            limits.write(frame(busy), bytes, () -> {});
         } else {
             limits.write(frame(response), bytes, () -> {});
         }

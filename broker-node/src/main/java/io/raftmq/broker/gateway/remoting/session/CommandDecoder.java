@@ -22,6 +22,7 @@ final class CommandDecoder extends ByteToMessageDecoder {
 
     private final int maxFrameBytes;
     private final FrameDecoder.Arrivals arrivals;
+    private final Admission admission;
     private CommandCodec.@Nullable Preamble preamble;
     private @Nullable RefusedException refusal;
     private @Nullable Command command;
@@ -31,9 +32,10 @@ final class CommandDecoder extends ByteToMessageDecoder {
     /** A command and the bytes that it took on the wire; with a refusal, it has no body. */
     record Arrived(Command command, int bytes, @Nullable RefusedException refusal) {}
 
-    CommandDecoder(int maxFrameBytes, FrameDecoder.Arrivals arrivals) {
+    CommandDecoder(int maxFrameBytes, FrameDecoder.Arrivals arrivals, Admission admission) {
         this.maxFrameBytes = maxFrameBytes;
         this.arrivals = arrivals;
+        this.admission = admission;
     }
 
     @Override
@@ -92,7 +94,10 @@ final class CommandDecoder extends ByteToMessageDecoder {
             refusal = new RefusedException(
                     ResponseCode.MESSAGE_ILLEGAL,
                     "the request has " + bytes + " bytes; the limit (net.max-frame) is " + maxFrameBytes);
-        } else if (!arrivals.begins(bytes, 0, 0)) {
+        } else {
+            refusal = admission.begin(bytes);
+        }
+        if (refusal == null && !arrivals.begins(bytes, 0, 0)) {
             refusal = Refusals.memoryFull();
         }
         if (refusal != null && lengths.headerBytes() > SMALL_HEADER) {

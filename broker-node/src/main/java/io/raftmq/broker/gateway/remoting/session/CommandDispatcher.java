@@ -16,24 +16,31 @@ public final class CommandDispatcher {
     private final CommandTable table;
     private final Workers workers;
     private final GatewayCounters counters;
-    private final Authenticator authenticator;
+    private final Admission.Shared admissions;
 
     public CommandDispatcher(GatewayServices node, CommandTable table, Workers workers, GatewayCounters counters) {
         this.node = node;
         this.table = table;
         this.workers = workers;
         this.counters = counters;
-        this.authenticator = new Authenticator(node.access());
+        this.admissions = new Admission.Shared(node);
     }
 
-    void dispatch(ClientConnection connection, CommandDecoder.Arrived arrived) {
+    Admission admit(ClientConnection connection) {
+        return new Admission(admissions, connection);
+    }
+
+    void dispatch(ClientConnection connection, Admission admission, CommandDecoder.Arrived arrived) {
         Command request = arrived.command();
         // A header is held as strings, which take more than its bytes.
         int bytes = OVERHEAD + 2 * arrived.bytes() - request.body().length;
+        if (!admission.count(arrived.bytes(), bytes)) {
+            return;
+        }
         counters.requests().increment();
         RefusedException refusal = connection.take(bytes) ? arrived.refusal() : Refusals.memoryFull();
         CompletableFuture<Command> response =
-                refusal == null ? serve(connection, request) : CompletableFuture.failedFuture(refusal);
+                refusal == null ? serve(connection, admission, request) : CompletableFuture.failedFuture(refusal);
         var unused = response.whenComplete((done, thrown) -> {
             if (thrown != null) {
                 counters.refused().increment();
@@ -42,16 +49,20 @@ public final class CommandDispatcher {
         });
     }
 
-    private CompletableFuture<Command> serve(ClientConnection connection, Command request) {
-        Exchange exchange;
-        CommandHandler handler;
+    private CompletableFuture<Command> serve(ClientConnection connection, Admission admission, Command request) {
         try {
             requireFeatureLevel();
-            exchange = new Exchange(node, workers, connection, request, authenticator.authenticate(request));
-            handler = table.handler(request.code());
-        } catch (RefusedException e) {
+            return admission
+                    .authenticate(request)
+                    .thenCompose(user -> handle(new Exchange(node, workers, connection, request, user.orElse(null))));
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private CompletableFuture<Command> handle(Exchange exchange) {
+        Command request = exchange.request();
+        CommandHandler handler = table.handler(request.code());
         if (handler == null) {
             return CompletableFuture.failedFuture(new RefusedException(
                     ResponseCode.NOT_SUPPORTED, "RaftMQ does not support request code " + request.code()));

@@ -26,6 +26,7 @@ public final class Exchange {
     private final Command request;
     private final @Nullable Principal user;
     private final AtomicLong reserved = new AtomicLong();
+    private volatile boolean released;
 
     Exchange(
             GatewayServices node,
@@ -100,13 +101,18 @@ public final class Exchange {
      * @throws RefusedException if the memory is full
      */
     public void reserve(long bytes) {
+        boolean fits = node.server().memory().take(bytes);
         reserved.addAndGet(bytes);
-        if (!node.server().memory().take(bytes)) {
+        if (released) { // by work that outlasted its request
+            release();
+        }
+        if (!fits) {
             throw Refusals.memoryFull();
         }
     }
 
     void release() {
+        released = true;
         node.server().memory().release(reserved.getAndSet(0));
     }
 

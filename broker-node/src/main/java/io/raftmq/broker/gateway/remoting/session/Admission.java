@@ -1,0 +1,165 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits a connection that has not yet met the node's requirements for TLS and authentication, and closes one whose user has
+ * been revoked. Owned by the connection's event loop.
+ */
+final class Admission {
+    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+    private static final int LOGIN_SECONDS = 10;
+    private static final int SMALL_FRAME = 64 << 10;
+
+    /** What a connection may send in small requests before it is admitted, counted as for the request memory. */
+    private static final int SMALL_REQUESTS_BYTES = 512 << 10;
+
+    private final Shared shared;
+    private final ClientConnection connection;
+    private final Authenticator authenticator;
+
+    private long smallBytes;
+    private long largeBytes;
+    private int seconds;
+
+    /** What all connections of a node share. Thread-safe. */
+    static final class Shared {
+        private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+        private static final int SHARE_OF_REQUEST_MEMORY = 4;
+
+        private final Access access;
+        private final boolean tlsRequired;
+        private final long maxLargeBytes;
+        private long largeBytes;
+        private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
+
+        Shared(GatewayServices node) {
+            access = node.access();
+            tlsRequired = node.config().clientTls().mode().equals("require");
+            maxLargeBytes = node.server().memory().bound() / SHARE_OF_REQUEST_MEMORY;
+        }
+
+        private synchronized boolean reserve(int bytes) {
+            if (largeBytes > 0 && largeBytes + bytes > maxLargeBytes) {
+                return false;
+            }
+            largeBytes += bytes;
+            return true;
+        }
+
+        private synchronized void release(long bytes) {
+            largeBytes -= bytes;
+        }
+
+        private synchronized boolean mayLog() {
+            boolean due = System.nanoTime() - loggedNanos >= LOG_EVERY_NANOS;
+            if (due) {
+                loggedNanos = System.nanoTime();
+            }
+            return due;
+        }
+    }
+
+    Admission(Shared shared, ClientConnection connection) {
+        this.shared = shared;
+        this.connection = connection;
+        this.authenticator = new Authenticator(shared.access, connection);
+        if (shared.tlsRequired || shared.access.mode() != Access.Mode.OFF) {
+            var check = connection.loop().scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+            connection.onClose(() -> {
+                check.cancel(false);
+                releaseLarge();
+            });
+        }
+    }
+
+    /**
+     * Called before a frame is buffered. A signature covers the body and a producer's first request may be a large message, so
+     * large frames are read before the login too, but within a small budget for the whole node.
+     *
+     * @return null if the frame may be buffered
+     */
+    @Nullable
+    RefusedException begin(int frameBytes) {
+        if (lacksTls()) {
+            return refusePlaintext();
+        }
+        if (frameBytes <= SMALL_FRAME || !authenticator.needsLogin()) {
+            return null;
+        }
+        if (!connection.isOpen() || !shared.reserve(frameBytes)) {
+            return new RefusedException(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "too many large requests are arriving on connections that are not authenticated yet; retry later");
+        }
+        largeBytes += frameBytes;
+        return null;
+    }
+
+    /** Counts a request that has arrived. Returns false, and closes the connection, if it has sent too many without a login. */
+    boolean count(int frameBytes, int memoryBytes) {
+        if (isAdmitted()) {
+            return true;
+        }
+        smallBytes += frameBytes <= SMALL_FRAME ? memoryBytes : 0;
+        if (smallBytes > SMALL_REQUESTS_BYTES) {
+            connection.close();
+        }
+        return smallBytes <= SMALL_REQUESTS_BYTES;
+    }
+
+    /** See {@link Authenticator#authenticate}. */
+    CompletableFuture<Optional<Principal>> authenticate(Command request) {
+        CompletableFuture<Optional<Principal>> user = authenticator.authenticate(request);
+        if (isAdmitted()) {
+            releaseLarge();
+        }
+        return user;
+    }
+
+    private void check() {
+        if (isAdmitted()) {
+            releaseLarge();
+        }
+        if (authenticator.isRevoked() || (!isAdmitted() && ++seconds >= LOGIN_SECONDS)) {
+            connection.close();
+        }
+    }
+
+    private boolean isAdmitted() {
+        return !authenticator.needsLogin() && !lacksTls();
+    }
+
+    private boolean lacksTls() {
+        return shared.tlsRequired && !connection.isEncrypted();
+    }
+
+    /** Clients report a refused route request only as a missing route, so the node logs the reason too. */
+    private RefusedException refusePlaintext() {
+        String why =
+                "this node accepts only TLS connections (client.tls=require); call setUseTLS(true) on the client, or start"
+                        + " it with -Dtls.enable=true";
+        if (shared.mayLog()) {
+            LOG.warn("refused the RocketMQ client at {}: {}", connection, why);
+        }
+        return new RefusedException(ResponseCode.NO_PERMISSION, why);
+    }
+
+    private void releaseLarge() {
+        if (largeBytes > 0) {
+            shared.release(largeBytes);
+            largeBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftmq.broker.request.metadata;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.InvalidRequestException;
+import io.raftmq.client.wire.proto.AlterUserRequest;
+
+/** ALTER_USER: seals a new signing secret, so that it reaches neither another node nor the log in the clear. */
+final class AlterUserHandler implements ApiHandler {
+    private static final int MIN_SECRET_BYTES = 8;
+    private static final int MAX_SECRET_BYTES = 256;
+
+    private final MetadataGroupHandler metadata;
+    private final Access access;
+
+    AlterUserHandler(MetadataGroupHandler metadata, Access access) {
+        this.metadata = metadata;
+        this.access = access;
+    }
+
+    @Override
+    public void handle(Call call) {
+        AlterUserRequest.Builder request = call.header(AlterUserRequest.parser()).toBuilder();
+        byte[] secret = request.getSigningSecretBytes().toByteArray();
+        if (secret.length > 0) {
+            InvalidRequestException.require(
+                    secret.length >= MIN_SECRET_BYTES && secret.length <= MAX_SECRET_BYTES,
+                    "a signing secret must have " + MIN_SECRET_BYTES + " to " + MAX_SECRET_BYTES + " bytes");
+            request.clearSigningSecret().setSealedSecret(access.seal().seal(request.getName(), secret));
+        }
+        metadata.submit(call, request.build());
+    }
+}
