@@ -38,7 +38,9 @@ import io.raftmq.broker.routing.RoutedApi;
 import io.raftmq.broker.runtime.PartitionLoops;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.runtime.RuntimeServices;
+import io.raftmq.broker.traffic.TrafficSampler;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.EventLoops;
@@ -250,6 +252,10 @@ final class NodeAssembly {
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.add(Handover.of(config, store, partitions), Handover::handOver);
         if (rocketMq != null) {
+            TrafficSampler traffic =
+                    new TrafficSampler(partitions, hosting.view().disk()::usedPercent);
+            traffic.start(storage.timer());
+            peers.register(GatewayRequest.KindCase.TRAFFIC, traffic::serve);
             closing.add(rocketMq).start();
         }
         return new Serving(api, rocketMq);

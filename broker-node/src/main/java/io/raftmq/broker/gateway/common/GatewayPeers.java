@@ -12,6 +12,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -57,6 +58,11 @@ public final class GatewayPeers {
                 call.failForFault();
             }
         });
+    }
+
+    /** Serves a request on this node, as if another had sent it. */
+    public CompletableFuture<GatewayResponse> callHere(GatewayRequest request) {
+        return Objects.requireNonNull(handlers.get(request.getKindCase())).apply(request);
     }
 
     /** Sends a request to another node. Completed on any event loop; fails with {@link CallFailedException}. */

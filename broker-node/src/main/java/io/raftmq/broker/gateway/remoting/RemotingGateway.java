@@ -5,12 +5,15 @@ import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.broker.gateway.remoting.admin.AdminHandlers;
+import io.raftmq.broker.gateway.remoting.admin.UnsupportedRequests;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.cluster.ClientRelay;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.consume.ConsumeHandlers;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.query.QueryHandlers;
 import io.raftmq.broker.gateway.remoting.route.RouteHandler;
 import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.route.Topics;
@@ -68,9 +71,12 @@ public final class RemotingGateway implements AutoCloseable {
                 writer,
                 counters,
                 () -> open);
+        AdminHandlers.register(table, context);
+        QueryHandlers.register(table, context);
         table.register(RouteHandler.CODE, new RouteHandler(context.routes(), context.topics(), settings.clusterName()));
         SendHandlers.register(table, context);
         ConsumeHandlers.register(table, context);
+        UnsupportedRequests.register(table);
     }
 
     private int listen(GatewayServices node, CommandDispatcher dispatcher, boolean nameServer) throws IOException {

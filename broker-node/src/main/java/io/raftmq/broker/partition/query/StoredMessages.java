@@ -28,6 +28,12 @@ public final class StoredMessages {
         return queue.floor(offset);
     }
 
+    /** When the message at {@code offset} was stored; 0 if it is not retained or not stored yet. */
+    public long storeTimeMs(long offset) {
+        QueueEntry entry = offset < 0 ? null : queue.floor(offset);
+        return entry == null ? 0 : entry.storeTimeMs();
+    }
+
     /**
      * Retained batches in order, from the one that holds {@code from}; at least one if there is any.
      *

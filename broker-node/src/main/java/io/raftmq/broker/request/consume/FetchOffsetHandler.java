@@ -69,6 +69,10 @@ final class FetchOffsetHandler implements ApiHandler {
                     .setOutstanding(shared.outstanding())
                     .setOldestOutstanding(shared.oldestOutstanding()));
         }
+        if (request.getWithTime() && deadLettersOf.isEmpty()) {
+            long next = shared != null ? shared.cursor() : answer.getOffset();
+            answer.setConsumedStoreTimeMs(machine.messages().storeTimeMs(next - 1));
+        }
         return answer.build();
     }
 }

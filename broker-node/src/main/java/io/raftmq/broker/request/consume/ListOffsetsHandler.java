@@ -51,6 +51,10 @@ final class ListOffsetsHandler implements ApiHandler {
         return ListOffsetsResponse.newBuilder()
                 .setOffset(offset)
                 .setLogStartOffset(machine.logStartOffset())
+                .setFirstStoreTimeMs(
+                        request.getWithTimes() ? machine.messages().storeTimeMs(machine.logStartOffset()) : 0)
+                .setLastStoreTimeMs(
+                        request.getWithTimes() ? machine.messages().storeTimeMs(machine.endOffset() - 1) : 0)
                 .setEndOffset(machine.endOffset())
                 .build();
     }

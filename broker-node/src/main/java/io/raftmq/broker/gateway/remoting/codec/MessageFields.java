@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Maps RocketMQ's message properties to the fields of a stored message and back, so that clients of both kinds see their own. */
 public final class MessageFields {
@@ -26,6 +27,9 @@ public final class MessageFields {
     };
     private static final long FAR_AHEAD = Long.MAX_VALUE / 4_000;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    /** Tools first try any id as an offset id and connect to the port in its bytes 4 to 7. This bit makes the port invalid. */
+    private static final long NO_PORT = 1L << 31;
 
     private MessageFields() {}
 
@@ -128,8 +132,19 @@ public final class MessageFields {
         return properties;
     }
 
+    /** The offset id of the message that a made-up unique key names in a topic; null for any other key. */
+    public static @Nullable OffsetId placeOfUniqueKey(String key, long topicUid) {
+        if (key.length() != 32
+                || !key.startsWith(HEX.toHexDigits(topicUid ^ NO_PORT))
+                || !key.chars().allMatch(HexFormat::isHexDigit)) {
+            return null;
+        }
+        return OffsetId.of(
+                topicUid, HexFormat.fromHexDigits(key, 16, 20), HexFormat.fromHexDigitsToLong(key, 20, 32), false);
+    }
+
     /** The id of a native message that has none: 8 bytes topic uid, 2 partition, 6 offset. */
     private static String placeAsUniqueKey(long topicUid, int partition, long offset) {
-        return HEX.toHexDigits(topicUid) + HEX.toHexDigits((short) partition) + HEX.toHexDigits(offset, 12);
+        return HEX.toHexDigits(topicUid ^ NO_PORT) + HEX.toHexDigits((short) partition) + HEX.toHexDigits(offset, 12);
     }
 }

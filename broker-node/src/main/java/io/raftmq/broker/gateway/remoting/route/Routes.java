@@ -79,6 +79,29 @@ public final class Routes {
                 : List.of(main);
     }
 
+    /** The brokers for tools: each serving node once, and the same master whichever node is asked. */
+    public List<ObjectNode> inventory() {
+        Map<Integer, String> addresses = new TreeMap<>(Map.of(MASTER, masterForTools()));
+        if (!settings.sharedAddress().isEmpty() || api.image().nodes().size() == 1) {
+            return List.of(broker(BROKER, addresses));
+        }
+        List<Gateway> serving = serving();
+        serving.stream().skip(1).forEach(gateway -> addresses.put(gateway.nodeId(), gateway.brokerAddress()));
+        ObjectNode main = broker(BROKER, addresses);
+        String second = serving.get(1 % serving.size()).nameServerAddress();
+        return settings.secondBroker() ? List.of(main, broker(SECOND_BROKER, Map.of(MASTER, second))) : List.of(main);
+    }
+
+    /** The address with broker id 0 in {@link #inventory}. */
+    public String masterForTools() {
+        return settings.sharedAddress().isEmpty() ? serving().get(0).brokerAddress() : settings.sharedAddress();
+    }
+
+    private List<Gateway> serving() {
+        List<Gateway> serving = nodes.all().stream().filter(Gateway::serving).toList();
+        return serving.isEmpty() ? List.of(nodes.self()) : serving;
+    }
+
     /** The broker id that a consumer should pull a partition from: its leader's, which saves forwarding. */
     public int pullFrom(long topicUid, int partition) {
         int leader = api.leaderOf(topicUid, partition);

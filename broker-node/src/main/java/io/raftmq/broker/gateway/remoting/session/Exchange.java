@@ -121,6 +121,14 @@ public final class Exchange {
         return has(rights -> rights.maySee(topic));
     }
 
+    public boolean mayBe(String group) {
+        return has(rights -> rights.mayBe(group));
+    }
+
+    public boolean mayReceive(String topic) {
+        return has(rights -> rights.mayReceiveFrom(topic));
+    }
+
     public void requireSend(String topic) {
         require(rights -> rights.maySendTo(topic), "send to topic", topic, "--send");
     }

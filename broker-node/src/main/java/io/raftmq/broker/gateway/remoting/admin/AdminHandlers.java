@@ -1,0 +1,21 @@
+package io.raftmq.broker.gateway.remoting.admin;
+
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
+
+/** Registers the requests of mqadmin and the dashboard. */
+public final class AdminHandlers {
+    private AdminHandlers() {}
+
+    public static void register(CommandTable table, GatewayContext context) {
+        Catalog catalog = new Catalog(context);
+        ClusterTraffic traffic = new ClusterTraffic(context);
+        new BrokerHandlers(context, traffic).register(table);
+        new TopicListHandlers(context, catalog).register(table);
+        new TopicChangeHandlers(context, catalog).register(table);
+        new GroupConfigHandlers(catalog).register(table);
+        new ProgressHandlers(context, catalog, traffic).register(table);
+        new ResetHandler(context, catalog).register(table);
+        new ConnectionHandlers(context).register(table);
+    }
+}

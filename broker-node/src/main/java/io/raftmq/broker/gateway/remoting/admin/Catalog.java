@@ -1,0 +1,67 @@
+package io.raftmq.broker.gateway.remoting.admin;
+
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** The topics and groups that a user may see, under the names that RocketMQ clients use. */
+final class Catalog {
+    private final GatewayContext context;
+
+    Catalog(GatewayContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Waits until this node's metadata is as new as the leader's, since a tool makes a change on one node and reads it on another.
+     * Looking up a topic that does not exist does that. Without a metadata leader the local copy is used.
+     */
+    CompletableFuture<MetadataImage> catchUp(Exchange exchange) {
+        return context.topics().find(exchange, TopicNames.AUTO_CREATE).handle((none, thrown) -> exchange.image());
+    }
+
+    /** Queue counts by topic. Every group has a retry topic, because mqadmin finds groups by them. */
+    SortedMap<String, Integer> topics(Exchange exchange) {
+        SortedMap<String, Integer> topics = new TreeMap<>();
+        groups(exchange).forEach(group -> topics.put(TopicNames.RETRY_PREFIX + group, 1));
+        for (Topic topic : exchange.image().topics().values()) {
+            if (exchange.maySee(topic.name())) {
+                topics.put(TopicNames.toClient(topic.name()), topic.partitions());
+            }
+        }
+        return topics;
+    }
+
+    SortedSet<String> groups(Exchange exchange) {
+        SortedSet<String> groups = new TreeSet<>(context.clients().consumerGroups());
+        groups.addAll(exchange.image().groups().keySet());
+        groups.addAll(exchange.image().groupSettings().keySet());
+        groups.removeIf(group -> !exchange.mayBe(group));
+        return groups;
+    }
+
+    /** The native names of the topics that a group is registered for or that a connected member subscribes to. */
+    SortedSet<String> subscribed(MetadataImage image, String group) {
+        SortedSet<String> topics = new TreeSet<>();
+        image.group(group)
+                .ifPresent(known -> topics.addAll(known.subscriptions().keySet()));
+        context.clients()
+                .members(group)
+                .forEach(member -> member.consumer()
+                        .getSubscriptionsList()
+                        .forEach(subscription -> topics.add(TopicNames.toNative(subscription.getTopic()))));
+        return topics;
+    }
+
+    /** Whether the group belongs to native clients. */
+    static boolean isNative(MetadataImage image, String group) {
+        return image.group(group).filter(known -> !known.classic()).isPresent();
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftmq.broker.gateway.remoting.admin;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.FetchOffsetRequest;
+import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import io.raftmq.meta.model.Topic;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A group's progress in one partition, for groups of every mode.
+ *
+ * @param consumed the end offset minus the group's lag
+ * @param delivered where the next delivery begins
+ * @param consumedMs the store time of the last message delivered; 0 if unknown
+ * @param started whether the group has any progress here; if not, the offsets are the partition's first
+ */
+record QueueProgress(int partition, long end, long consumed, long delivered, long consumedMs, boolean started) {
+    static CompletableFuture<List<QueueProgress>> read(Exchange exchange, Topic topic, String group) {
+        return FanOut.partitions(
+                topic.partitions(), exchange.connection().loop(), partition -> read(exchange, topic, group, partition));
+    }
+
+    static CompletableFuture<QueueProgress> read(Exchange exchange, Topic topic, String group, int partition) {
+        FetchOffsetRequest header = FetchOffsetRequest.newBuilder()
+                .setGroup(group)
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .setWithTime(true)
+                .build();
+        return exchange.call(Request.of(ApiKey.FETCH_OFFSET, header, FetchOffsetResponse.parser())
+                        .asRepeatable())
+                .thenApply(response -> of(partition, response.header()));
+    }
+
+    private static QueueProgress of(int partition, FetchOffsetResponse found) {
+        long next = found.hasShared() ? found.getShared().getCursor() : found.getOffset();
+        long delivered = Math.max(next, found.getLogStartOffset());
+        return new QueueProgress(
+                partition,
+                found.getEndOffset(),
+                delivered - found.getShared().getOutstanding(),
+                delivered,
+                found.getConsumedStoreTimeMs(),
+                next >= 0);
+    }
+}

@@ -1,0 +1,153 @@
+package io.raftmq.broker.gateway.remoting.admin;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.broker.gateway.remoting.session.CommandHandler;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
+import io.raftmq.client.wire.proto.ListOffsetsResponse;
+import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import io.raftmq.client.wire.proto.ResetOffsetResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Moves a group's offsets, whether it is running or not. The partitions tell running consumers at their next pull. */
+final class ResetHandler implements CommandHandler {
+    private static final int RESET_CONSUMER_CLIENT_OFFSET = 220;
+    private static final int INVOKE_BROKER_TO_RESET_OFFSET = 222;
+    private static final long TO_THE_END = -1;
+
+    private final GatewayContext context;
+    private final Catalog catalog;
+
+    ResetHandler(GatewayContext context, Catalog catalog) {
+        this.context = context;
+        this.catalog = catalog;
+    }
+
+    void register(CommandTable table) {
+        table.register(INVOKE_BROKER_TO_RESET_OFFSET, this);
+    }
+
+    @Override
+    public CompletableFuture<Command> handle(Exchange exchange) {
+        Command request = exchange.request();
+        String name = request.text("topic");
+        String group = request.text("group");
+        int queue = request.integer("queueId", -1);
+        exchange.requireGroup(group);
+        exchange.requireReceive(TopicNames.toNative(name));
+        // Tools send the request to both broker names. A second reset would deliver messages once more.
+        if (exchange.connection().isNameServerPort() && queue < 0) {
+            return Bodies.completed(exchange, Bodies.offsetTable(List.of()));
+        }
+        return catalog.catchUp(exchange).thenCompose(image -> {
+            Topic topic = image.topic(TopicNames.toNative(name)).orElseThrow(() -> Topics.missing(name));
+            ConsumerGroup known = image.group(group).orElse(null);
+            if (known == null && !catalog.groups(exchange).contains(group)) {
+                throw GroupConfigHandlers.missing(group);
+            }
+            boolean inClients = known != null && known.classic() && known.mode() == GroupMode.BROADCAST;
+            List<Integer> partitions =
+                    queue < 0 ? IntStream.range(0, topic.partitions()).boxed().toList() : List.of(queue);
+            return FanOut.each(
+                            partitions,
+                            exchange.connection().loop(),
+                            partition -> target(exchange, topic, partition)
+                                    .thenCompose(offset -> inClients
+                                            ? CompletableFuture.completedFuture(offset)
+                                            : move(exchange, topic, partition, offset))
+                                    .thenApply(offset -> Bodies.entry(name, partition, offset)))
+                    .thenApply(offsets -> Bodies.response(exchange, Bodies.offsetTable(offsets)))
+                    .thenCompose(response ->
+                            inClients ? tellMembers(exchange, response) : CompletableFuture.completedFuture(response));
+        });
+    }
+
+    private static CompletableFuture<Long> target(Exchange exchange, Topic topic, int partition) {
+        long timeMs = exchange.request().number("timestamp");
+        long given = exchange.request().number("offset", -1);
+        ListOffsetsRequest.Builder at =
+                ListOffsetsRequest.newBuilder().setTopicUid(topic.uid()).setPartition(partition);
+        ListOffsetsRequest header = (timeMs == TO_THE_END ? at.setLatest(true) : at.setTimeMs(timeMs)).build();
+        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, header, ListOffsetsResponse.parser())
+                        .asRepeatable())
+                .thenApply(response -> {
+                    ListOffsetsResponse found = response.header();
+                    if (given >= 0 && (given < found.getLogStartOffset() || given > found.getEndOffset())) {
+                        throw new RefusedException(
+                                ResponseCode.INVALID_PARAMETER,
+                                "offset " + given + " is outside queue " + partition + " of topic " + topic.name()
+                                        + ", which spans " + found.getLogStartOffset() + " to " + found.getEndOffset());
+                    }
+                    return given >= 0 ? given : found.getOffset();
+                });
+    }
+
+    /** Unless forced, a group is only moved back. A request for one queue has no such flag. */
+    private static CompletableFuture<Long> move(Exchange exchange, Topic topic, int partition, long offset) {
+        Command request = exchange.request();
+        String group = request.text("group");
+        ResetOffsetRequest header = ResetOffsetRequest.newBuilder()
+                .setGroup(group)
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .setOffset(offset)
+                .build();
+        Supplier<CompletableFuture<Long>> reset =
+                () -> exchange.call(Request.of(ApiKey.RESET_OFFSET, header, ResetOffsetResponse.parser()))
+                        .thenApply(response -> response.header().getOffset());
+        if (request.isTrue("isForce") || request.integer("queueId", -1) >= 0) {
+            return reset.get();
+        }
+        return QueueProgress.read(exchange, topic, group, partition)
+                .thenCompose(now ->
+                        offset < now.delivered() ? reset.get() : CompletableFuture.completedFuture(now.consumed()));
+    }
+
+    /** Broadcasting consumers keep their offsets in their own files. */
+    private CompletableFuture<Command> tellMembers(Exchange exchange, Command response) {
+        Command request = exchange.request();
+        String group = request.text("group");
+        List<ClientDirectory.Member> members = context.clients().members(group);
+        if (members.isEmpty()) {
+            throw new RefusedException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "group " + RefusedException.quote(group)
+                            + " broadcasts, so its clients keep the offsets; start them before the reset");
+        }
+        Command reset = Command.request(
+                        RESET_CONSUMER_CLIENT_OFFSET,
+                        Map.of(
+                                "topic",
+                                request.text("topic"),
+                                "group",
+                                group,
+                                "timestamp",
+                                request.text("timestamp"),
+                                "isForce",
+                                "true"))
+                .withBody(response.body());
+        return FanOut.each(
+                        members,
+                        exchange.connection().loop(),
+                        member -> context.relay().send(member.id(), reset, Duration.ZERO))
+                .thenApply(sent -> response);
+    }
+}

@@ -1,0 +1,133 @@
+package io.raftmq.broker.gateway.remoting.query;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.FindMessagesRequest;
+import io.raftmq.client.wire.proto.FindMessagesResponse;
+import io.raftmq.meta.model.Topic;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One search of a topic's partitions for a key or a unique key. It keeps the oldest matches, within a count and a size. */
+final class KeySearch {
+    /** Half of the largest frame that clients accept. */
+    private static final int MAX_BYTES = 8 << 20;
+
+    private final Exchange exchange;
+    private final Topic topic;
+    private final FindMessagesRequest query;
+    private final StoredMessageWriter writer;
+
+    /** Guarded by this, like the next three: pages are decoded on worker threads. */
+    private final TreeMap<Position, byte[]> matches = new TreeMap<>(Position.ORDER);
+
+    private long bytes;
+    private long reserved;
+    private @Nullable Position firstDropped;
+
+    /** Owned by the event loop. */
+    private boolean ended;
+
+    private record Position(long storeTimeMs, int partition, long offset) {
+        static final Comparator<Position> ORDER = Comparator.comparingLong(Position::storeTimeMs)
+                .thenComparingInt(Position::partition)
+                .thenComparingLong(Position::offset);
+    }
+
+    /** @param query without a partition */
+    KeySearch(Exchange exchange, Topic topic, FindMessagesRequest query, StoredMessageWriter writer) {
+        this.exchange = exchange;
+        this.topic = topic;
+        this.query = query;
+        this.writer = writer;
+    }
+
+    /** The encoded messages, oldest first. */
+    CompletableFuture<List<byte[]>> run() {
+        return FanOut.partitions(topic.partitions(), exchange.connection().loop(), partition -> page(partition, 0))
+                .whenComplete((searched, thrown) -> ended = true)
+                .thenApply(searched -> results());
+    }
+
+    private CompletableFuture<Boolean> page(int partition, long from) {
+        FindMessagesRequest header =
+                query.toBuilder().setPartition(partition).setFromOffset(from).build();
+        return exchange.call(Request.of(ApiKey.FIND_MESSAGES, header, FindMessagesResponse.parser())
+                        .asRepeatable())
+                .thenCompose(response -> collect(partition, response)
+                        .thenCompose(wantsMore -> wantsMore
+                                        && !ended
+                                        && !response.header().getDone()
+                                        && exchange.connection().isOpen()
+                                ? page(partition, response.header().getNextOffset())
+                                : CompletableFuture.completedFuture(true)));
+    }
+
+    /** Whether later messages of the partition could still be among the results. */
+    private CompletableFuture<Boolean> collect(int partition, Response<FindMessagesResponse> response) {
+        if (response.header().getBatchesCount() == 0) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return exchange.offLoop(() -> {
+                    boolean[] wantsMore = {true};
+                    StoredRecord.decode(response.header().getBatchesList(), response.payload(), record -> {
+                        wantsMore[0] = !matches(record.message()) || offer(partition, record);
+                        return wantsMore[0];
+                    });
+                    return wantsMore[0];
+                })
+                .thenApply(wantsMore -> {
+                    reserveMemory();
+                    return wantsMore;
+                });
+    }
+
+    /** Runs on the event loop. After a failure the exchange has released its memory, so no more may be counted. */
+    private synchronized void reserveMemory() {
+        long more = bytes - reserved;
+        if (more > 0 && !ended) {
+            reserved = bytes;
+            exchange.reserve(more);
+        }
+    }
+
+    /** The index holds only hashes. */
+    private boolean matches(MessageRecord message) {
+        return query.hasKey()
+                ? message.keys().contains(query.getKey())
+                : query.getUniqueId().equals(message.uniqueId());
+    }
+
+    private synchronized boolean offer(int partition, StoredRecord record) {
+        Position position = new Position(record.storeTimeMs(), partition, record.offset());
+        if (firstDropped != null && Position.ORDER.compare(position, firstDropped) > 0) {
+            return false;
+        }
+        var place = new StoredMessageWriter.Place(
+                TopicNames.toClient(topic.name()), topic.uid(), partition, record.offset(), false);
+        byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
+        matches.put(position, encoded);
+        bytes += encoded.length;
+        while (matches.size() > query.getMaxMessages() || (bytes > MAX_BYTES && matches.size() > 1)) {
+            Map.Entry<Position, byte[]> last = matches.pollLastEntry();
+            firstDropped = last.getKey();
+            bytes -= last.getValue().length;
+        }
+        return matches.containsKey(position);
+    }
+
+    private synchronized List<byte[]> results() {
+        return List.copyOf(matches.values());
+    }
+}

@@ -1,0 +1,94 @@
+package io.raftmq.rocketmq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.cli.Options;
+import org.apache.rocketmq.srvutil.ServerUtil;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.apache.rocketmq.tools.command.SubCommand;
+
+/** Runs mqadmin's sub-commands in this JVM, against the shared cluster. */
+final class Mqadmin {
+    private static final ThreadLocal<ByteArrayOutputStream> CAPTURED = new ThreadLocal<>();
+    private static final Pattern BODY_FILE = Pattern.compile("Message Body Path: +(\\S+)");
+
+    static {
+        PrintStream console = System.out;
+        OutputStream byThread = new OutputStream() {
+            @Override
+            public void write(int b) {
+                if (CAPTURED.get() == null) {
+                    console.write(b);
+                } else {
+                    CAPTURED.get().write(b);
+                }
+            }
+        };
+        System.setOut(new PrintStream(byThread, true, UTF_8));
+    }
+
+    private Mqadmin() {}
+
+    /** A started admin client, as the dashboard uses. */
+    static DefaultMQAdminExt admin(Clients clients) throws Exception {
+        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(30_000), DefaultMQAdminExt::shutdown);
+        admin.start();
+        return admin;
+    }
+
+    /**
+     * The output, with runs of spaces reduced to one. Commands run one at a time, because they name their clients by the clock.
+     *
+     * @param arguments separated by spaces
+     */
+    @SuppressWarnings("deprecation") // the only parser that both versions have
+    static synchronized String run(SubCommand command, String arguments) throws Exception {
+        System.setProperty("rocketmq.namesrv.addr", Broker.shared().nameServers());
+        Options options = command.buildCommandlineOptions(ServerUtil.buildCommandlineOptions(new Options()));
+        String[] line =
+                (arguments + " -n " + Broker.shared().nameServers()).trim().split(" ");
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        CAPTURED.set(output);
+        try {
+            command.execute(new org.apache.commons.cli.PosixParser().parse(options, line), options, null);
+        } finally {
+            CAPTURED.remove();
+        }
+        String text = output.toString(UTF_8);
+        for (Matcher file = BODY_FILE.matcher(text); file.find(); ) {
+            Files.deleteIfExists(Path.of(file.group(1)));
+        }
+        return text.replaceAll(" +", " ");
+    }
+
+    /** Repeats a command that only reads until its output contains {@code expected}. */
+    static String runUntil(String expected, java.util.function.Supplier<SubCommand> command, String arguments)
+            throws Exception {
+        AtomicReference<String> last = new AtomicReference<>();
+        try {
+            Clients.await(expected, () -> {
+                try {
+                    last.set(run(command.get(), arguments));
+                } catch (org.apache.rocketmq.tools.command.SubCommandException e) {
+                    last.set(String.valueOf(e.getCause()));
+                }
+                if (last.get().contains(expected)) {
+                    return true;
+                }
+                Thread.sleep(300);
+                return false;
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; the last output was:\n" + last.get(), e);
+        }
+        return last.get();
+    }
+}
