@@ -239,7 +239,8 @@ final class NodeAssembly {
                 access,
                 network.server().memory(),
                 storage.meta()::image,
-                partitions::leaderHeard);
+                partitions::leaderHeard,
+                partitions::findDueChecks);
         GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         GatewayServices services =
                 new GatewayServices(config, api, access, network.server(), network.links(), network.loops());

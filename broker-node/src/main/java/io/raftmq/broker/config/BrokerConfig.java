@@ -108,6 +108,7 @@ public record BrokerConfig(
             String sharedAddress,
             boolean secondBroker,
             int maxPullMessages,
+            Duration transactionCheckInterval,
             Duration drainTime) {
         public boolean isOn() {
             return nameServerPort >= 0;

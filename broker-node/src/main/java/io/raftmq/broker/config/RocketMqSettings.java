@@ -21,6 +21,7 @@ final class RocketMqSettings {
                 values.text(Setting.ROCKETMQ_SHARED_ADDRESS),
                 values.flag(Setting.ROCKETMQ_SECOND_BROKER),
                 values.integer(Setting.ROCKETMQ_MAX_PULL_MESSAGES),
+                Duration.ofMillis(values.number(Setting.ROCKETMQ_TRANSACTION_CHECK_INTERVAL)),
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_DRAIN_TIME)));
         Matcher address = ADDRESS.matcher(settings.sharedAddress());
         if (!settings.sharedAddress().isEmpty()

@@ -165,6 +165,13 @@ public enum Setting {
             1,
             1_024,
             "The most messages in one pull response, whatever the consumer requests."),
+    ROCKETMQ_TRANSACTION_CHECK_INTERVAL(
+            "rocketmq.transaction-check-interval",
+            ValueKind.DURATION,
+            "30s",
+            100,
+            3_600_000,
+            "Time until a RocketMQ producer is asked about an undecided transaction, and between such checks."),
     ROCKETMQ_DRAIN_TIME(
             "rocketmq.drain-time",
             ValueKind.DURATION,

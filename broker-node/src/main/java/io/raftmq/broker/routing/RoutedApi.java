@@ -19,6 +19,8 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.store.GroupId;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class RoutedApi implements BrokerApi {
     private final RequestMemory memory;
     private final Supplier<MetadataImage> image;
     private final Function<GroupId, @Nullable LeaderHeard> localView;
+    private final Consumer<BiConsumer<GroupId, String>> dueChecks;
 
     /** @param localView the leader that this node's replica of a partition knows, if it has one */
     public RoutedApi(
@@ -42,13 +45,15 @@ public final class RoutedApi implements BrokerApi {
             Access access,
             RequestMemory memory,
             Supplier<MetadataImage> image,
-            Function<GroupId, @Nullable LeaderHeard> localView) {
+            Function<GroupId, @Nullable LeaderHeard> localView,
+            Consumer<BiConsumer<GroupId, String>> dueChecks) {
         this.nodeId = nodeId;
         this.dispatcher = dispatcher;
         this.forwarder = new Forwarder(links, access);
         this.memory = memory;
         this.image = image;
         this.localView = localView;
+        this.dueChecks = dueChecks;
     }
 
     @Override
@@ -82,6 +87,11 @@ public final class RoutedApi implements BrokerApi {
         return heard == null || heard.term() < known.term()
                 ? known.leader()
                 : now.nodeAt(heard.leader()).map(Node::id).orElse(known.leader());
+    }
+
+    @Override
+    public void findDueChecks(BiConsumer<GroupId, String> due) {
+        dueChecks.accept(due);
     }
 
     @Override

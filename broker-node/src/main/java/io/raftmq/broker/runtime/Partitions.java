@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions hosted on this node. Thread-safe. */
@@ -24,6 +25,18 @@ public final class Partitions {
     public @Nullable LeaderHeard leaderHeard(GroupId id) {
         PartitionRuntime partition = hosted.get(id);
         return partition == null ? null : partition.leaderHeard();
+    }
+
+    /** Reports the producer groups with due transaction checks in the partitions led here, each on its partition's loop. */
+    public void findDueChecks(BiConsumer<GroupId, String> due) {
+        for (PartitionRuntime partition : hosted.values()) {
+            if (partition.status().leads() && partition.status().openTransactions() > 0) {
+                partition.whileLeading(leader -> leader.machine()
+                        .waiting()
+                        .groupsWithDueChecks(leader.nowMs())
+                        .forEach(group -> due.accept(partition.id(), group)));
+            }
+        }
     }
 
     public void put(PartitionRuntime partition) {

@@ -90,6 +90,11 @@ final class SendBatch {
 
     void complete(ProduceResponse response) {
         boolean held = BatchKind.of(first().messages().get(0)).isHeld();
+        if (response.getKeyedCount() == 1) {
+            // A repeated dedupe key is answered with the earlier message, which may be of another kind.
+            KeyedResult only = response.getKeyed(0);
+            held = only.getHeldId() != 0 && (held || only.getOffset() < 0);
+        }
         long position = held ? response.getHeldId() : response.getBaseOffset();
         for (PendingSend pending : sends) {
             List<Long> positions = new ArrayList<>();

@@ -39,6 +39,11 @@ public final class WaitingMessages {
         return state.transactions.size();
     }
 
+    /** The producer groups that have a transaction check due. */
+    public List<String> groupsWithDueChecks(long nowMs) {
+        return state.appliedTransactions().groupsDue(nowMs);
+    }
+
     /** The open transactions from an id on, by id. */
     public Iterable<OpenTransaction> transactionsFrom(long id) {
         return state.appliedTransactions().openFrom(id);

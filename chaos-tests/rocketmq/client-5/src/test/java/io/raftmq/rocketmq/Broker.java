@@ -100,6 +100,17 @@ public final class Broker implements AutoCloseable {
         return run("cluster", List.of(arguments), List.of("--dir", dir.toString()));
     }
 
+    /** What all nodes have logged. */
+    public String logs() throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (var files = Files.newDirectoryStream(dir, "n*.log")) {
+            for (Path file : files) {
+                text.append(new String(Files.readAllBytes(file), java.nio.charset.StandardCharsets.UTF_8));
+            }
+        }
+        return text.toString();
+    }
+
     /** Runs the raftmq command and returns its output. */
     public String raftmq(String... arguments) {
         return run("raftmq", List.of("--bootstrap", bootstrap()), List.of(arguments));

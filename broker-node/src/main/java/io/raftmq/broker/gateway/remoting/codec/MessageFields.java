@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
 import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,6 +18,15 @@ public final class MessageFields {
     public static final String SHARDING_KEY = "__SHARDINGKEY";
     public static final String DELAY = "DELAY";
     public static final String TRANSACTION = "TRAN_MSG";
+    public static final int MAX_LEVEL = 18;
+
+    /** Holds the dedupe key in retry and dead-letter topics, where the same message is stored repeatedly. */
+    private static final String SUSPENDED_DEDUPE_KEY = "raftmq.origin-dedupe-key";
+
+    private static final List<String> TIMERS = List.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS");
+
+    /** Set when a timer is stored. As in RocketMQ, a delivered message that is sent on does not wait for its timer again. */
+    private static final String TIMER_USED = "TIMER_OUT_MS";
 
     /** Transport flags, and what a broker adds on delivery and a client may send back. */
     private static final List<String> NOT_STORED =
@@ -45,8 +55,13 @@ public final class MessageFields {
     public static MessageRecord toRecord(SentMessage sent, Envelope envelope, long nowMs) {
         Map<String, String> properties = new LinkedHashMap<>(sent.properties());
         NOT_STORED.forEach(properties::remove);
-        int level = envelope.half() ? 0 : (int) Math.max(0, Math.min(LEVEL_SECONDS.length, number(properties, DELAY)));
+        int level = envelope.half() ? 0 : (int) Math.max(0, Math.min(MAX_LEVEL, number(properties, DELAY)));
         long deliverAt = envelope.half() ? MessageRecord.UNSET : deliveryTime(properties, level, nowMs);
+        if (level > 0) {
+            setLevel(properties, level);
+        } else if (deliverAt != MessageRecord.UNSET) {
+            properties.put(TIMER_USED, Long.toString(deliverAt));
+        }
         String tag = properties.remove(TAGS);
         List<String> keys = takeKeys(properties);
         String messageGroup = properties.remove(SHARDING_KEY);
@@ -91,7 +106,9 @@ public final class MessageFields {
     private static long deliveryTime(Map<String, String> properties, int level, long nowMs) {
         long at;
         if (level > 0) {
-            at = nowMs + LEVEL_SECONDS[level - 1] * 1_000L;
+            at = nowMs + delayMs(level);
+        } else if (properties.containsKey(TIMER_USED)) {
+            at = nowMs;
         } else if (properties.containsKey("TIMER_DELAY_SEC")) {
             at = nowMs + number(properties, "TIMER_DELAY_SEC") * 1_000;
         } else if (properties.containsKey("TIMER_DELAY_MS")) {
@@ -100,6 +117,25 @@ public final class MessageFields {
             at = number(properties, "TIMER_DELIVER_MS");
         }
         return at > nowMs ? at : MessageRecord.UNSET;
+    }
+
+    /** @param level 1 to {@link #MAX_LEVEL} */
+    public static long delayMs(int level) {
+        return LEVEL_SECONDS[level - 1] * 1_000L;
+    }
+
+    /** Replaces any delay in the properties by a level; 0 is none. */
+    public static void setLevel(Map<String, String> properties, int level) {
+        TIMERS.forEach(properties::remove);
+        properties.put(DELAY, Integer.toString(level));
+    }
+
+    /** Keeps a message's dedupe key from taking effect. RocketMQ consumers still see it. */
+    public static void suspendDedupeKey(Map<String, String> properties) {
+        String key = properties.remove(MessageRecord.DEDUPE_KEY);
+        if (key != null) {
+            properties.put(SUSPENDED_DEDUPE_KEY, key);
+        }
     }
 
     /** 0 if absent; limited so that arithmetic on it cannot overflow. */
@@ -128,7 +164,14 @@ public final class MessageFields {
         if (message.messageGroup() != null) {
             properties.put(SHARDING_KEY, message.messageGroup());
         }
+        if (BatchKind.of(message) == BatchKind.HALF) {
+            properties.put(TRANSACTION, "true");
+        }
         message.properties().forEach(properties::putIfAbsent);
+        String dedupeKey = properties.remove(SUSPENDED_DEDUPE_KEY);
+        if (dedupeKey != null) {
+            properties.putIfAbsent(MessageRecord.DEDUPE_KEY, dedupeKey);
+        }
         return properties;
     }
 

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 public record OffsetId(boolean held, int topicBits, int partition, long positionBits) {
     private static final int POSITION_BITS = 34;
     private static final int FIELD_BITS = 14;
-    private static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
+    public static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
     private static final int FIELD_MASK = (1 << FIELD_BITS) - 1;
     private static final long HELD = 1L << 62;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
 import io.netty.util.NetUtil;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes messages in the form that RocketMQ stores and delivers them. Bodies are never compressed. Thread-safe. */
 public final class StoredMessageWriter {
     private static final int MAGIC = 0xDAA320A7;
+    private static final int TRANSACTION_COMMITTED = 8;
     private static final int BORN_HOST_V6 = 16;
     private static final int STORE_HOST_V6 = 32;
     /** Everything but the two addresses, the body, the topic and the properties. */
@@ -46,8 +48,14 @@ public final class StoredMessageWriter {
     }
 
     public byte[] write(Place place, long storeTimeMs, MessageRecord message) {
+        return write(place, storeTimeMs, message, Map.of());
+    }
+
+    /** @param added properties that are not stored with the message */
+    public byte[] write(Place place, long storeTimeMs, MessageRecord message, Map<String, String> added) {
         Map<String, String> properties =
                 MessageFields.toProperties(message, place.topicUid(), place.partition(), place.position());
+        properties.putAll(added);
         // Request-reply needs the first; clients trace only messages that have the other two.
         properties.put("CLUSTER", cluster);
         properties.put("MSG_REGION", "DefaultRegion");
@@ -57,6 +65,7 @@ public final class StoredMessageWriter {
         byte[] body = message.body();
         byte[] storeAddress = broker.getAddress().getAddress();
         BornHost born = BornHost.parse(message.bornHost());
+        boolean committed = !place.held() && BatchKind.of(message) == BatchKind.HALF;
         CRC32 crc = new CRC32();
         crc.update(body);
         int size = FIXED_BYTES + born.address().length + storeAddress.length + body.length + topic.length + text.length;
@@ -68,7 +77,9 @@ public final class StoredMessageWriter {
                 .putInt(message.flag())
                 .putLong(place.position())
                 .putLong(place.id().pack())
-                .putInt((born.address().length > 4 ? BORN_HOST_V6 : 0) | (storeAddress.length > 4 ? STORE_HOST_V6 : 0))
+                .putInt((committed ? TRANSACTION_COMMITTED : 0)
+                        | (born.address().length > 4 ? BORN_HOST_V6 : 0)
+                        | (storeAddress.length > 4 ? STORE_HOST_V6 : 0))
                 .putLong(message.bornMs())
                 .put(born.address())
                 .putInt(born.port())

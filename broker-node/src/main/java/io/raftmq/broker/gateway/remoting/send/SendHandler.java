@@ -15,17 +15,28 @@ import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** SEND_MESSAGE in its three forms. The response is sent once the messages are committed by their partition's quorum. */
 final class SendHandler implements CommandHandler {
+    /** RocketMQ's internal topics. */
+    private static final Set<String> FORBIDDEN = Set.of(
+            "SCHEDULE_TOPIC_XXXX",
+            "RMQ_SYS_TRANS_HALF_TOPIC",
+            "RMQ_SYS_TRANS_OP_HALF_TOPIC",
+            "TRANS_CHECK_MAX_TIME_TOPIC",
+            "SELF_TEST_TOPIC",
+            "OFFSET_MOVED_EVENT");
+
     private final GatewayContext context;
 
     SendHandler(GatewayContext context) {
@@ -34,12 +45,28 @@ final class SendHandler implements CommandHandler {
 
     @Override
     public CompletableFuture<Command> handle(Exchange exchange) {
-        SendHeader header = SendHeader.read(exchange.request());
+        SendHeader sent = SendHeader.read(exchange.request());
+        requireOpenTopic(sent);
+        SendHeader header = GroupTopics.isExhausted(sent) ? sent.asDeadLetter() : sent;
         exchange.requireSend(TopicNames.toNative(header.topic()));
         return context.topics()
                 .findOrCreate(exchange, header.topic(), header.defaultQueues())
                 .thenCompose(topic ->
                         body(exchange, header, topic).thenCompose(body -> store(exchange, header, topic, body)));
+    }
+
+    private static void requireOpenTopic(SendHeader header) {
+        if (FORBIDDEN.contains(header.topic())) {
+            throw new RefusedException(
+                    ResponseCode.NO_PERMISSION,
+                    "topic " + header.topic() + " is reserved by RocketMQ; use another name");
+        }
+        if (header.batch() && header.topic().startsWith(TopicNames.RETRY_PREFIX)) {
+            throw new RefusedException(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "retry topic " + RefusedException.quote(header.topic())
+                            + " takes no batches; send single messages");
+        }
     }
 
     /** Bodies are stored decompressed, so that native clients and filters can read them. */
@@ -58,22 +85,24 @@ final class SendHandler implements CommandHandler {
     private CompletableFuture<Command> store(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
         int partition =
                 header.queueId() < 0 ? ThreadLocalRandom.current().nextInt(topic.partitions()) : header.queueId();
+        TransactionTerms terms = HalfMessages.terms(header, context.settings().transactionCheckInterval());
         Send send = new Send(
                 topic,
                 partition,
-                records(exchange, header, topic, body),
-                null,
+                records(exchange, header, topic, body, terms != null),
+                terms,
                 exchange.user(),
                 exchange.connection().clientId());
         return context.sender().send(send).thenApply(stored -> response(exchange.request(), header, send, stored));
     }
 
-    private static List<MessageRecord> records(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
+    private static List<MessageRecord> records(
+            Exchange exchange, SendHeader header, Topic topic, byte[] body, boolean half) {
         List<SentMessage> sent = header.batch()
                 ? SentMessage.readBatch(body)
                 : List.of(new SentMessage(header.flag(), body, header.properties()));
         var envelope = new MessageFields.Envelope(
-                header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), false);
+                header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), half);
         long now = System.currentTimeMillis();
         List<MessageRecord> records = new ArrayList<>(sent.size());
         for (SentMessage message : sent) {
@@ -82,6 +111,9 @@ final class SendHandler implements CommandHandler {
                         ResponseCode.MESSAGE_ILLEGAL,
                         "the body has " + message.body().length + " bytes, and topic " + header.topic() + " allows "
                                 + Topics.maxBodyBytes(topic));
+            }
+            if (TopicNames.groupOf(header.topic()) != null) {
+                MessageFields.suspendDedupeKey(message.properties());
             }
             MessageRecord record = MessageFields.toRecord(message, envelope, now);
             if (header.batch() && BatchKind.of(record).isHeld()) {
@@ -107,6 +139,20 @@ final class SendHandler implements CommandHandler {
         String uniqueKey = header.properties().get(MessageFields.UNIQ_KEY);
         if (uniqueKey != null) {
             fields.put(header.batch() ? "batchUniqId" : "transactionId", uniqueKey);
+        }
+        MessageRecord first = send.messages().get(0);
+        if (stored.held()
+                && BatchKind.of(first) == BatchKind.TIMED
+                && first.delayLevel() == 0
+                && TopicNames.groupOf(header.topic()) == null) {
+            RecallHandle handle = new RecallHandle(
+                    header.topic(),
+                    first.deliverAtMs(),
+                    uniqueKey != null ? uniqueKey : ids.toString(),
+                    send.topic().uid(),
+                    send.partition(),
+                    stored.positions().get(0));
+            fields.put("recallHandle", handle.encode());
         }
         return request.success().withFields(fields);
     }

@@ -3,7 +3,7 @@ package io.raftmq.broker.gateway.remoting.send;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 
-/** Registers the requests of producers. */
+/** Registers the requests that store, decide or pass on messages. */
 public final class SendHandlers {
     private SendHandlers() {}
 
@@ -12,5 +12,12 @@ public final class SendHandlers {
         table.register(SendHeader.SEND_MESSAGE, send);
         table.register(SendHeader.SEND_MESSAGE_V2, send);
         table.register(SendHeader.SEND_BATCH_MESSAGE, send);
+        table.register(SendBackHandler.CODE, new SendBackHandler(context));
+        table.register(EndTransactionHandler.CODE, new EndTransactionHandler());
+        table.register(RecallHandler.CODE, new RecallHandler(context.topics()));
+        ReplyHandler reply = new ReplyHandler(context);
+        table.register(ReplyHandler.SEND_REPLY_MESSAGE, reply);
+        table.register(ReplyHandler.SEND_REPLY_MESSAGE_V2, reply);
+        TransactionChecks.start(context);
     }
 }

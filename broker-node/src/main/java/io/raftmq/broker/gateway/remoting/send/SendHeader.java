@@ -1,7 +1,10 @@
 package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.PropertyText;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The fields of a send request, which have long names in the first version and one letter in the second. */
@@ -20,9 +23,9 @@ record SendHeader(
     static final int SEND_MESSAGE = 10;
     static final int SEND_MESSAGE_V2 = 310;
     static final int SEND_BATCH_MESSAGE = 320;
+    static final int DEFAULT_MAX_RECONSUME_TIMES = 16;
 
     private static final int DEFAULT_QUEUES = 4;
-    private static final int DEFAULT_MAX_RECONSUME_TIMES = 16;
 
     static SendHeader read(Command request) {
         boolean letters = !request.fields().containsKey("topic");
@@ -38,5 +41,23 @@ record SendHeader(
                 request.integer(letters ? "j" : "reconsumeTimes", 0),
                 request.integer(letters ? "l" : "maxReconsumeTimes", DEFAULT_MAX_RECONSUME_TIMES),
                 request.code() == SEND_BATCH_MESSAGE || request.isTrue(letters ? "m" : "batch"));
+    }
+
+    /** This send to a retry topic, redirected to the group's dead-letter topic without its delay. */
+    SendHeader asDeadLetter() {
+        Map<String, String> undelayed = new LinkedHashMap<>(properties);
+        MessageFields.setLevel(undelayed, 0);
+        return new SendHeader(
+                producerGroup,
+                TopicNames.DLQ_PREFIX + TopicNames.groupOf(topic),
+                1,
+                -1,
+                sysFlag,
+                bornMs,
+                flag,
+                undelayed,
+                reconsumeTimes,
+                maxReconsumeTimes,
+                batch);
     }
 }

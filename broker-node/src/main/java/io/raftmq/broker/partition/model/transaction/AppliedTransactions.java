@@ -117,6 +117,13 @@ public final class AppliedTransactions implements Transactions {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** The producer groups that have a check due. */
+    public List<String> groupsDue(long nowMs) {
+        return byGroupAndOwner.keySet().stream()
+                .filter(group -> nextCheckAt(group, owner -> true) <= nowMs)
+                .toList();
+    }
+
     /** When the next one is rolled back by force; Long.MAX_VALUE if none is open. */
     public long nextExpiryAt() {
         return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().expiresAtMs();

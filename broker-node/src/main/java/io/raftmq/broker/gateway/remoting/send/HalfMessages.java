@@ -1,0 +1,71 @@
+package io.raftmq.broker.gateway.remoting.send;
+
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.broker.gateway.remoting.codec.OffsetId;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.client.wire.proto.TransactionTerms;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Maps RocketMQ's transactional messages to native transactions. */
+final class HalfMessages {
+    static final String PRODUCER_GROUP = "PGROUP";
+
+    private static final String IMMUNITY = "CHECK_IMMUNITY_TIME_IN_SECONDS";
+    private static final long MAX_IMMUNITY_SECONDS = Duration.ofHours(20).toSeconds();
+    private static final long CHECK_FOR_MS = Duration.ofHours(4).toMillis();
+    private static final long MIN_FIRST_CHECK_MS = 100;
+    private static final int PREPARED = 4;
+    private static final int TRANSACTION_BITS = 12;
+
+    private HalfMessages() {}
+
+    /**
+     * The terms of a half message; null for any other. A committed message keeps its transaction's properties, so one that a
+     * producer of another group sends on looks like a half message, although nobody will commit it.
+     */
+    static @Nullable TransactionTerms terms(SendHeader header, Duration checkInterval) {
+        boolean marked = Boolean.parseBoolean(header.properties().get(MessageFields.TRANSACTION))
+                || (header.sysFlag() & TRANSACTION_BITS) == PREPARED;
+        if (!marked
+                || header.batch()
+                || TopicNames.groupOf(header.topic()) != null
+                || !header.producerGroup().equals(header.properties().get(PRODUCER_GROUP))) {
+            return null;
+        }
+        long firstCheckMs = firstCheckMs(header.properties().get(IMMUNITY), checkInterval.toMillis());
+        return TransactionTerms.newBuilder()
+                .setProducerGroup(header.producerGroup())
+                .setFirstCheckMs(firstCheckMs)
+                .setCheckIntervalMs(checkInterval.toMillis())
+                .setMaxCheckIntervalMs(checkInterval.toMillis())
+                .setTimeoutMs(firstCheckMs + CHECK_FOR_MS)
+                .build();
+    }
+
+    /** As in RocketMQ, a value that is negative or not a number means the default. */
+    private static long firstCheckMs(@Nullable String immunity, long defaultMs) {
+        try {
+            long seconds = immunity == null ? -1 : Long.parseLong(immunity);
+            return seconds < 0
+                    ? defaultMs
+                    : Math.max(MIN_FIRST_CHECK_MS, Math.min(seconds, MAX_IMMUNITY_SECONDS) * 1_000);
+        } catch (NumberFormatException e) {
+            return defaultMs;
+        }
+    }
+
+    /** The {@code tranStateTableOffset} of a check, which the client echoes: the bits that an offset id lacks, and the check's number. */
+    static long stateOffset(long heldId, int check) {
+        return (heldId & ~OffsetId.POSITION_MASK) | check;
+    }
+
+    /** @param stateOffset from {@link #stateOffset}, or the held id that the send response gave as the queue offset */
+    static long heldId(OffsetId id, long stateOffset) {
+        return (stateOffset & ~OffsetId.POSITION_MASK) | id.positionBits();
+    }
+
+    static int check(long stateOffset) {
+        return (int) stateOffset;
+    }
+}

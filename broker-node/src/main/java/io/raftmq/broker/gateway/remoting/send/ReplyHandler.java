@@ -1,0 +1,102 @@
+package io.raftmq.broker.gateway.remoting.send;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.PropertyText;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.CommandHandler;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** SEND_REPLY_MESSAGE: passes a reply to the client that made the request, on whichever node that is. Nothing is stored. */
+final class ReplyHandler implements CommandHandler {
+    static final int SEND_REPLY_MESSAGE = 324;
+    static final int SEND_REPLY_MESSAGE_V2 = 325;
+
+    private static final int PUSH_REPLY_MESSAGE_TO_CLIENT = 326;
+    private static final int RETRY_MS = 50;
+
+    /** A reply can be faster than the news of its requester's first heartbeat to another node. */
+    private static final Duration WAIT_FOR_REQUESTER = Duration.ofSeconds(1);
+
+    private final GatewayContext context;
+
+    ReplyHandler(GatewayContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public CompletableFuture<Command> handle(Exchange exchange) {
+        SendHeader header = SendHeader.read(exchange.request());
+        exchange.requireSend(header.topic());
+        String replyTopic = context.settings().clusterName() + "_REPLY_TOPIC";
+        String requester = header.properties().get("REPLY_TO_CLIENT");
+        if (requester == null
+                || !(header.topic().equals(replyTopic) || header.topic().endsWith("%" + replyTopic))) {
+            throw new RefusedException(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "a reply needs the topic " + replyTopic
+                            + " and the property REPLY_TO_CLIENT; create it with MessageUtil.createReplyMessage");
+        }
+        return push(exchange, requester, reply(exchange, header), System.nanoTime() + WAIT_FOR_REQUESTER.toNanos())
+                .thenApply(pushed -> exchange.request()
+                        .success()
+                        .withFields(Map.of(
+                                "msgId", "0",
+                                "queueId", Integer.toString(Math.max(0, header.queueId())),
+                                "queueOffset", "0",
+                                "MSG_REGION", "DefaultRegion",
+                                "TRACE_ON", "true")));
+    }
+
+    /** The body stays compressed; the requester decompresses it by the system flag. */
+    private Command reply(Exchange exchange, SendHeader header) {
+        String now = Long.toString(System.currentTimeMillis());
+        Map<String, String> properties = new LinkedHashMap<>(header.properties());
+        properties.put("PUSH_REPLY_TIME", now);
+        byte[] text = PropertyText.write(properties, context.counters().omittedProperties()::increment);
+        InetSocketAddress broker = context.writer().broker();
+        Map<String, String> fields = new HashMap<>();
+        fields.put("producerGroup", header.producerGroup());
+        fields.put("topic", header.topic());
+        fields.put("defaultTopic", TopicNames.AUTO_CREATE);
+        fields.put("defaultTopicQueueNums", Integer.toString(header.defaultQueues()));
+        fields.put("queueId", Integer.toString(header.queueId()));
+        fields.put("sysFlag", Integer.toString(header.sysFlag()));
+        fields.put("bornTimestamp", Long.toString(header.bornMs()));
+        fields.put("flag", Integer.toString(header.flag()));
+        fields.put("properties", new String(text, StandardCharsets.UTF_8));
+        fields.put("reconsumeTimes", Integer.toString(header.reconsumeTimes()));
+        fields.put("bornHost", exchange.connection().address());
+        fields.put("storeHost", broker.getAddress().getHostAddress() + ":" + broker.getPort());
+        fields.put("storeTimestamp", now);
+        return Command.request(PUSH_REPLY_MESSAGE_TO_CLIENT, fields)
+                .withBody(exchange.request().body());
+    }
+
+    /** One-way: a client confirms every reply, even one that it no longer waits for, so its response would add nothing. */
+    private CompletableFuture<Boolean> push(Exchange exchange, String requester, Command reply, long deadlineNanos) {
+        return exchange.onLoop(context.relay().send(requester, reply, Duration.ZERO))
+                .handle((sent, thrown) -> thrown == null && sent.code() == ResponseCode.SUCCESS)
+                .thenCompose(sent -> {
+                    if (sent) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    if (System.nanoTime() - deadlineNanos > 0) {
+                        throw new RefusedException(
+                                ResponseCode.SYSTEM_ERROR,
+                                "the reply was not delivered: client " + RefusedException.quote(requester)
+                                        + " is not connected or is not reading");
+                    }
+                    return exchange.after(RETRY_MS).thenCompose(due -> push(exchange, requester, reply, deadlineNanos));
+                });
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftmq.rocketmq;
+
+import static io.raftmq.rocketmq.Clients.await;
+import static io.raftmq.rocketmq.Clients.bodies;
+import static io.raftmq.rocketmq.Clients.message;
+import static io.raftmq.rocketmq.Clients.name;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Transactions while nodes die and restart. */
+@Tag("slow")
+class TransactionFailoverTest {
+    private static final int MESSAGES = 16;
+
+    @Test
+    void checksContinueAfterAFailoverAndARestartOfAllNodes() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "kills nodes");
+        try (Broker broker = Broker.start("transactions", 3, "rocketmq.transaction-check-interval=500ms");
+                Clients clients = new Clients(broker)) {
+            String topic = name("orders");
+            String group = name("shop");
+            TransactionMQProducer first = Transactions.producer(
+                    clients, group, half -> LocalTransactionState.UNKNOW, half -> LocalTransactionState.UNKNOW);
+            List<String> expected = new ArrayList<>();
+            for (int i = 0; i < MESSAGES; i++) {
+                boolean commit = i % 3 != 0;
+                first.sendMessageInTransaction(
+                        message(topic, commit ? "COMMIT_MESSAGE" : "ROLLBACK_MESSAGE", "m" + i), null);
+                if (commit) {
+                    expected.add("m" + i);
+                }
+            }
+            first.shutdown();
+
+            Set<String> checked = ConcurrentHashMap.newKeySet();
+            CompletableFuture<Void> restarted = new CompletableFuture<>();
+            TransactionMQProducer second = Transactions.producer(clients, group, Transactions::byTag, half -> {
+                checked.add(half.getTransactionId());
+                return restarted.isDone() ? Transactions.byTag(half) : LocalTransactionState.UNKNOW;
+            });
+            second.send(message(topic, "plain", "route"));
+            await("a check of each transaction", () -> checked.size() == MESSAGES);
+
+            broker.cluster("kill", "1");
+            checked.clear();
+            await("further checks without node 1", () -> checked.size() == MESSAGES);
+
+            broker.cluster("kill", "2", "3");
+            broker.cluster("start");
+            restarted.complete(null);
+            List<MessageExt> received =
+                    Clients.collect(clients.pushConsumer(name("billing"), topic, "COMMIT_MESSAGE || ROLLBACK_MESSAGE"));
+            await("the committed messages", () -> received.size() >= expected.size());
+            await(
+                    "the rollbacks",
+                    () -> !broker.raftmq("transaction", "list", topic).contains(group));
+            assertThat(bodies(received)).containsExactlyInAnyOrderElementsOf(expected);
+        }
+    }
+}
