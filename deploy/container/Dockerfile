@@ -1,6 +1,7 @@
 # A RaftMQ node in a container. Build from the repository's root, after `mvn -B -DskipTests clean package`:
 #   docker build -f deploy/container/Dockerfile -t raftmq .
-#   docker run -p 9711:9711 -v raftmq:/var/lib/raftmq raftmq     a single node; compose.yaml has three
+#   docker run -p 9711:9711 -p 9876:9876 -p 10911:10911 -v raftmq:/var/lib/raftmq raftmq
+# That is a single node; compose.yaml has three.
 # Nothing is compiled here, so that the image holds exactly the jars that were tested.
 FROM eclipse-temurin:17-jre
 
@@ -16,8 +17,8 @@ ENV RAFTMQ_LIB=/opt/raftmq/lib \
 
 USER raftmq
 VOLUME /var/lib/raftmq
-# Clients, Raft, HTTP (health, metrics).
-EXPOSE 9711 9712 9713
+# Clients, Raft, HTTP (health, metrics); name server and broker for RocketMQ clients.
+EXPOSE 9711 9712 9713 9876 10911
 
 ENTRYPOINT ["/opt/raftmq/deploy/entrypoint"]
 CMD ["server"]

@@ -3,14 +3,15 @@
 # In DIR:  cluster.conf   the number of nodes and the base port
 #          nN.pid         process id of node N, while it is thought to run
 #          nN.log         what node N printed
-#          nN/            node N's configuration (node.properties) and data (data/)
+#          nN/            node N's configuration (node.properties), data (data/) and last name server address (namesrv)
 
 HOST=127.0.0.1
 
 client_port() { echo $((BASE_PORT + $1)); }
 raft_port() { echo $((BASE_PORT + 10 + $1)); }
 http_port() { echo $((BASE_PORT + 20 + $1)); }
-# Node 1 of the default cluster gets RocketMQ's usual 9876. Beyond the last port, 0 takes a free one.
+# Node 1 of the default cluster gets RocketMQ's usual 9876. With base ports that are multiples of 10 and up to five nodes, these
+# ports are never another cluster's client, Raft or HTTP ports. Beyond the last port, 0 takes a free one.
 namesrv_port() { echo $((BASE_PORT + 165 + $1 > 65535 ? 0 : BASE_PORT + 165 + $1)); }
 rocketmq_broker_port() { echo $((BASE_PORT + 175 + $1 > 65535 ? 0 : BASE_PORT + 175 + $1)); }
 
@@ -101,6 +102,40 @@ not_ready_because() {
   exec 9<&- 9>&-
 }
 
+# Prints the beginning of node N's /status, which has its addresses and feature level; nothing if it does not answer.
+status_head() {
+  local line=
+  { exec 9<>"/dev/tcp/$HOST/$(http_port "$1")"; } 2>/dev/null || return 0
+  printf 'GET /status HTTP/1.0\r\n\r\n' >&9 2>/dev/null || true
+  while read -r -t 2 line <&9 && [ "$line" != $'\r' ]; do :; done 2>/dev/null
+  read -r -t 2 -n 1000 line <&9 2>/dev/null || true
+  exec 9<&- 9>&-
+  echo "$line"
+}
+
+# Prints node N's name server address for RocketMQ clients; nothing if it has none. A setting or a port in use may have changed
+# it, so a running node is asked. For any other it is the last one used.
+namesrv_address() {
+  local pid pattern='"namesrv":("([^"]*)"|null)'
+  if pid=$(node_pid "$1") && ! is_paused "$pid" && [[ $(status_head "$1") =~ $pattern ]]; then
+    echo "${BASH_REMATCH[2]}"
+  elif [ -r "$DIR/n$1/namesrv" ]; then
+    cat "$DIR/n$1/namesrv"
+  elif [ "$(namesrv_port "$1")" -ne 0 ]; then
+    echo "$HOST:$(namesrv_port "$1")"
+  fi
+}
+
+# host:port;... of all name servers, as RocketMQ clients take them.
+name_servers() {
+  local list= n address
+  for ((n = 1; n <= NODES; n++)); do
+    address=$(namesrv_address "$n")
+    [ -z "$address" ] || list+=${list:+;}$address
+  done
+  echo "$list"
+}
+
 # up, starting, paused or down.
 node_state() {
   local pid
@@ -138,7 +173,7 @@ launch_node() {
 # Waits until node N serves. One that only has to catch up is waited for as long as that takes: after five minutes it counts as
 # ready all the same.
 await_ready() {
-  local deadline=$((SECONDS + ${RAFTMQ_START_SECONDS:-60})) pid why told= catching_up=-10
+  local deadline=$((SECONDS + ${RAFTMQ_START_SECONDS:-60})) pid why address told= catching_up=-10
   read -r pid <"$DIR/n$1.pid"
   until is_ready "$1"; do
     if ! kill -0 "$pid" 2>/dev/null; then
@@ -162,6 +197,9 @@ the full log is in $DIR/n$1.log"
     fi
     sleep 0.1
   done
+  address=$(namesrv_address "$1")
+  mkdir -p "$DIR/n$1"
+  echo "$address" >"$DIR/n$1/namesrv"
 }
 
 show_log() { tail -n 25 "$DIR/n$1.log" >&2 2>/dev/null || true; }

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.util.Optional;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -61,6 +62,7 @@ final class NodeAssembly {
     private final BrokerConfig config;
     private final DataDirectory directory;
     private final ClosingOrder closing;
+    private volatile Optional<RemotingGateway> startedGateway = Optional.empty();
 
     /** The client port and the links to other nodes. They exist before the node has joined a cluster. */
     record Network(
@@ -194,7 +196,8 @@ final class NodeAssembly {
                         quotas,
                         network.access(),
                         disk,
-                        agent::epoch));
+                        agent::epoch,
+                        () -> startedGateway));
     }
 
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
@@ -258,6 +261,7 @@ final class NodeAssembly {
             traffic.start(storage.timer());
             peers.register(GatewayRequest.KindCase.TRAFFIC, traffic::serve);
             closing.add(rocketMq).start();
+            startedGateway = Optional.of(rocketMq);
         }
         return new Serving(api, rocketMq);
     }

@@ -1,5 +1,8 @@
 package io.raftmq.broker;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 import io.raftmq.broker.config.BrokerConfig;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -13,10 +16,17 @@ final class NodeProcess {
     static final int STOPPED = 0;
     static final int BAD_CONFIGURATION = 1;
 
+    private static final int READY_CHECK_MS = 50;
+
     private NodeProcess() {}
 
     /** Runs the node; returns the exit code once it has stopped. */
     static int run(BrokerConfig config, PrintWriter err) {
+        return run(config, err, null);
+    }
+
+    /** @param whenReady called once, when the node first serves */
+    static int run(BrokerConfig config, PrintWriter err, @Nullable Consumer<BrokerNode> whenReady) {
         rememberNamesForAMoment();
         config.logFile().ifPresent(file -> System.setProperty(LogLines.FILE_PROPERTY, file.toString()));
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
@@ -31,6 +41,9 @@ final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             node.start();
+            if (whenReady != null && awaitReady(node, stop)) {
+                whenReady.accept(node);
+            }
             stop.await();
         } catch (StartException e) {
             log.error("node {}: cannot start: {}", config.nodeId(), e.getMessage(), e);
@@ -46,6 +59,16 @@ final class NodeProcess {
             exitCode.set(SuddenEnd.EXIT_CODE);
         }
         return exitCode.get();
+    }
+
+    /** False if the node is to stop first. */
+    private static boolean awaitReady(BrokerNode node, CountDownLatch stop) throws InterruptedException {
+        while (!node.view().notReadyBecause().isEmpty()) {
+            if (stop.await(READY_CHECK_MS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.raftmq.broker;
 
+import java.util.ArrayList;
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import java.io.PrintWriter;
@@ -11,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code standalone [--dir DIR] [--port PORT]}: a cluster of one node, without a configuration file. */
+/** {@code standalone [--dir DIR] [--port PORT] [--namesrv-port PORT]}: a cluster of one node, without a configuration file. */
 @Command(
         name = "standalone",
         description = "Runs a single-node cluster for development and evaluation.",
@@ -20,6 +24,9 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // the fields are set by picocli before call()
 final class StandaloneCommand implements Callable<Integer> {
     private static final int HIGHEST_FIRST_PORT = 65_533;
+    private static final int DEFAULT_PORT = 9711;
+    private static final int USUAL_NAMESRV_PORT = 9876;
+    private static final int USUAL_BROKER_PORT = 10_911;
 
     @Spec
     private CommandSpec spec;
@@ -34,9 +41,17 @@ final class StandaloneCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            defaultValue = "9711",
+            defaultValue = "" + DEFAULT_PORT,
             description = "Client port; Raft and HTTP use the next two ports; default ${DEFAULT-VALUE}.")
     private int port;
+
+    @Option(
+            names = "--namesrv-port",
+            paramLabel = "PORT",
+            description = "Name server port for RocketMQ clients; -1 turns them off, 0 takes a free port. Default 9876, or 0 "
+                    + "with another --port. With 9876 the broker port is 10911, otherwise a free one. A port that is in "
+                    + "use is replaced by a free one.")
+    private @Nullable Integer nameServerPort;
 
     @Override
     public Integer call() {
@@ -47,19 +62,53 @@ final class StandaloneCommand implements Callable<Integer> {
             return NodeProcess.BAD_CONFIGURATION;
         }
         try {
-            BrokerConfig config = BrokerConfig.of(
-                    Map.of(
-                            "node.id", "1",
-                            "data.dir", directory.toString(),
-                            "client.port", Integer.toString(port),
-                            "raft.port", Integer.toString(port + 1),
-                            "http.port", Integer.toString(port + 2)),
-                    System.getenv());
-            return NodeProcess.run(config, err);
+            return NodeProcess.run(config(System.getenv()), err, node -> {
+                PrintWriter out = spec.commandLine().getOut();
+                summary(node).forEach(out::println);
+                out.flush();
+            });
         } catch (ConfigException e) {
             e.problems().forEach(err::println);
             err.flush();
             return NodeProcess.BAD_CONFIGURATION;
         }
+    }
+
+    /** A node that was moved off the default port runs beside others, so it leaves RocketMQ's usual ports to them. */
+    BrokerConfig config(Map<String, String> environment) throws ConfigException {
+        int nameServer = nameServerPort != null ? nameServerPort : port == DEFAULT_PORT ? USUAL_NAMESRV_PORT : 0;
+        return BrokerConfig.of(
+                Map.of(
+                        "node.id", "1",
+                        "data.dir", directory.toString(),
+                        "client.port", Integer.toString(port),
+                        "raft.port", Integer.toString(port + 1),
+                        "http.port", Integer.toString(port + 2),
+                        "rocketmq.namesrv.port", Integer.toString(nameServer),
+                        "rocketmq.broker.port", Integer.toString(nameServer == USUAL_NAMESRV_PORT ? USUAL_BROKER_PORT : 0),
+                        "rocketmq.port-fallback", "true"),
+                environment);
+    }
+
+    /** Where clients connect to a ready node, and what keeps RocketMQ's from working. */
+    static List<String> summary(BrokerNode node) {
+        BrokerConfig config = node.view().config();
+        String bootstrap = config.advertisedHost() + ":" + node.clientPort();
+        List<String> lines = new ArrayList<>(List.of("RaftMQ is ready: bootstrap " + bootstrap));
+        String nameServer = node.rocketMqAddress().orElse(null);
+        if (nameServer == null) {
+            return lines;
+        }
+        int wanted = config.rocketMq().nameServerPort();
+        boolean moved = wanted > 0 && !nameServer.endsWith(":" + wanted);
+        lines.add("RocketMQ name server: " + nameServer + (moved ? " (port " + wanted + " is in use)" : ""));
+        int level = node.view().meta().image().featureLevel();
+        if (level < FeatureLevel.INTEGRITY) {
+            lines.add("RocketMQ clients are refused for now: the data in " + config.dataDir() + " is at feature level "
+                    + level + ", and they need " + FeatureLevel.INTEGRITY + ".");
+            lines.add("To raise it (older releases then cannot open the data): raftmq --bootstrap " + bootstrap
+                    + " cluster alter --feature-level " + FeatureLevel.INTEGRITY);
+        }
+        return lines;
     }
 }

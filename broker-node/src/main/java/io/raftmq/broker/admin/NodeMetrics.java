@@ -151,6 +151,7 @@ final class NodeMetrics implements AutoCloseable {
         StoryMetrics.register(registry, node.counters().stories());
         RetryMetrics.register(registry, node);
         ReplicaMetrics.register(registry, node);
+        RocketMqMetrics.register(registry, node);
         gauge(
                 "raftmq.net.connections",
                 "Open connections",

@@ -1,5 +1,8 @@
 package io.raftmq.broker.admin;
 
+import java.util.Optional;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
+import java.util.function.Supplier;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.host.DiskWatch;
@@ -20,6 +23,7 @@ import java.util.function.LongSupplier;
  * A running node as its operators see it.
  *
  * @param epoch of this process's registration; 0 while it has none
+ * @param rocketMq empty while the gateway is off or has not started
  */
 public record NodeView(
         BrokerConfig config,
@@ -32,7 +36,8 @@ public record NodeView(
         Quotas quotas,
         Access access,
         DiskWatch disk,
-        LongSupplier epoch) {
+        LongSupplier epoch,
+        Supplier<Optional<RemotingGateway>> rocketMq) {
 
     /** What still stands between this node and serving; empty when it is ready. */
     public List<String> notReadyBecause() {
@@ -51,6 +56,9 @@ public record NodeView(
         }
         if (!host.isCaughtUpWithMetadata()) {
             reasons.add("replicas assigned to this node have not started yet");
+        }
+        if (config.rocketMq().isOn() && rocketMq.get().isEmpty()) {
+            reasons.add("the ports for RocketMQ clients are not open yet");
         }
         long leaderless = leaderless();
         if (leaderless > 0) {

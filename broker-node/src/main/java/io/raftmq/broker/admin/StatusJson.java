@@ -1,5 +1,7 @@
 package io.raftmq.broker.admin;
 
+import java.util.Optional;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +16,7 @@ import java.util.Comparator;
  *
  * <pre>
  * {"id":1, "pid":123, "cluster":"...", "ready":true, "client":"127.0.0.1:9711", "raft":"127.0.0.1:9712",
+ *  "namesrv":"127.0.0.1:9876", "rocketmq_broker":"127.0.0.1:10911", "feature_level":3,
  *  "metadata":{"index":17,"leader":2}, "disk_used_percent":41,
  *  "partitions":[{"topic":"t","uid":1,"partition":0,"leading":true,"term":3,"applied":12}],
  *  "quarantined":[{"group":"g1-2","why":"..."}]}
@@ -34,6 +37,10 @@ final class StatusJson {
         status.put(
                 "client", node.config().advertisedHost() + ":" + node.server().port());
         status.put("raft", node.config().advertisedHost() + ":" + node.config().raftPort());
+        Optional<RemotingGateway> rocketMq = node.rocketMq().get();
+        status.put("namesrv", rocketMq.map(RemotingGateway::nameServerAddress).orElse(null));
+        status.put("rocketmq_broker", rocketMq.map(RemotingGateway::brokerAddress).orElse(null));
+        status.put("feature_level", image.featureLevel());
         status.putObject("metadata")
                 .put("index", image.index())
                 .put("leader", node.meta().leaderNode());

@@ -1,5 +1,7 @@
 package io.raftmq.chaos.deploy;
 
+import io.raftmq.chaos.cluster.FreePorts;
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -41,6 +43,7 @@ class ClusterScriptTest {
         assertThat(second.path("client").asText()).isEqualTo("127.0.0.1:21002");
         assertThat(second.path("raft").asText()).isEqualTo("127.0.0.1:21012");
         assertThat(second.path("http").asText()).isEqualTo("127.0.0.1:21022");
+        assertThat(second.path("namesrv").asText()).isEqualTo("127.0.0.1:21167");
         assertThat(status.path("partitions").isArray()).isTrue();
     }
 
@@ -117,12 +120,13 @@ class ClusterScriptTest {
                 """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         environment.put("JAVA_HOME", home.toString());
-        Script wrong = cluster("start", "--nodes", "1", "--base-port", "21000", "--set", "wrong=1");
+        String basePort = Integer.toString(FreePorts.base());
+        Script wrong = cluster("start", "--nodes", "1", "--base-port", basePort, "--set", "wrong=1");
         assertThat(wrong.exitCode()).isEqualTo(2);
         assertThat(wrong.output()).contains("cluster: wrong=1");
         assertThat(directory).isEmptyDirectory();
 
-        cluster("start", "--nodes", "1", "--base-port", "21000", "--set", "right=1", "--set", "good=2");
+        cluster("start", "--nodes", "1", "--base-port", basePort, "--set", "right=1", "--set", "good=2");
         assertThat(directory.resolve("settings")).content().isEqualTo("right=1\ngood=2\n");
         assertThat(directory.resolve("n1/node.properties")).content().endsWith("right=1\ngood=2\n");
     }
@@ -142,17 +146,8 @@ class ClusterScriptTest {
             exchange.close();
         });
         health.start();
-        // Looks like the node of the pid file, and does nothing.
-        Process node = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "sleep 300; exit",
-                        "io.raftmq.broker.Main",
-                        "--config",
-                        directory.toRealPath().resolve("n1/node.properties").toString())
-                .start();
+        Process node = idleNode();
         try {
-            Files.writeString(directory.resolve("n1.pid"), node.pid() + "\n");
             environment.put("RAFTMQ_START_SECONDS", "0");
             String basePort = Integer.toString(health.getAddress().getPort() - 21);
             Script run = cluster("start", "--nodes", "1", "--base-port", basePort);
@@ -163,6 +158,47 @@ class ClusterScriptTest {
             node.destroyForcibly();
             health.stop(0);
         }
+    }
+
+    @Test
+    void showsTheNameServerThatANodeReports() throws Exception {
+        AtomicReference<String> status = new AtomicReference<>("{\"namesrv\":\"127.0.0.1:4321\",\"feature_level\":2,\"x\":0}");
+        HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        http.createContext("/", exchange -> {
+            byte[] body = status.get().getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        http.start();
+        Process node = idleNode();
+        try {
+            String basePort = Integer.toString(http.getAddress().getPort() - 21);
+            assertThat(cluster("start", "--nodes", "1", "--base-port", basePort).output())
+                    .contains("RocketMQ name servers: 127.0.0.1:4321\n", "cluster alter --feature-level 3");
+
+            status.set("{\"namesrv\":null,\"feature_level\":3,\"x\":0}");
+            assertThat(cluster("status").output()).contains(" up ").doesNotContain("RocketMQ");
+        } finally {
+            node.descendants().forEach(ProcessHandle::destroyForcibly);
+            node.destroyForcibly().waitFor();
+            http.stop(0);
+        }
+        assertThat(cluster("status", "--json").output()).contains("\"down\"", "\"namesrv\":\"127.0.0.1:4321\"");
+    }
+
+    /** A process that looks like node 1 of the pid file, and does nothing. */
+    private Process idleNode() throws Exception {
+        Process node = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "sleep 300; exit",
+                        "io.raftmq.broker.Main",
+                        "--config",
+                        directory.toRealPath().resolve("n1/node.properties").toString())
+                .start();
+        Files.writeString(directory.resolve("n1.pid"), node.pid() + "\n");
+        return node;
     }
 
     private Script cluster(String... words) throws Exception {

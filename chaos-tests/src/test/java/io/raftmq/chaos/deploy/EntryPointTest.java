@@ -37,6 +37,8 @@ class EntryPointTest {
                         listen.host=0.0.0.0
                         advertised.host=raftmq-12.example
                         cluster.initial=12@raftmq-12.example:9712:9711
+                        rocketmq.namesrv.port=9876
+                        rocketmq.port-fallback=true
                         """);
     }
 

@@ -58,6 +58,9 @@ class PackagingTest {
             assertThat(context.normalize()).isEqualTo(REPOSITORY);
         }
         assertThat(map(compose.get("volumes"))).hasSize(3);
+        Map<String, Object> first = map(services.get("raftmq-1"));
+        assertThat(String.valueOf(first.get("ports")))
+                .contains(map(first.get("environment")).get("RAFTMQ_ROCKETMQ_SHARED_ADDRESS") + ":10911", ":9876");
     }
 
     @Test

@@ -117,7 +117,7 @@ public final class RemotingGateway implements AutoCloseable {
     public void start() {
         listeners.forEach(PortListener::accept);
         LOG.info(
-                "node {}: serves RocketMQ clients; name server address {}",
+                "node {}: listens for RocketMQ clients; name server address {}",
                 context.nodes().self().nodeId(),
                 nameServerAddress());
     }
