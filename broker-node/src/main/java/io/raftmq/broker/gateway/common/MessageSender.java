@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
+import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
@@ -48,8 +50,23 @@ public final class MessageSender {
                     "topic " + topic.name() + " has queues 0 to " + (topic.partitions() - 1) + ", not "
                             + send.partition());
         }
+        if (send.messages().isEmpty()) {
+            throw new CallFailedException(ErrorCode.INVALID_ARGUMENT, "a send needs at least one message");
+        }
+        BatchKind kind = BatchKind.of(send.messages().get(0));
         int total = 0;
+        int indexed = 0;
         for (MessageRecord message : send.messages()) {
+            if (BatchKind.of(message) != kind) {
+                throw new CallFailedException(
+                        ErrorCode.INVALID_ARGUMENT, "plain, delayed and transactional messages cannot share a batch");
+            }
+            indexed += message.keys().size() + 1;
+            if (indexed > BatchIndex.MAX_HASHES) {
+                throw new CallFailedException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "a batch has at most " + BatchIndex.MAX_HASHES + " keys and message ids; send smaller batches");
+            }
             int size = RecordBatchBuilder.sizeOf(message);
             if (size > topic.config().maxMessageBytes()) {
                 throw new CallFailedException(

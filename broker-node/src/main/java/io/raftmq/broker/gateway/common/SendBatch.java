@@ -44,6 +44,10 @@ final class SendBatch {
         return sends.get(0).send();
     }
 
+    int messages() {
+        return messages;
+    }
+
     private boolean fits(PendingSend next, boolean byClient) {
         Send first = first();
         Send send = next.send();
@@ -69,7 +73,7 @@ final class SendBatch {
         return false;
     }
 
-    ByteBuffer encode(long producerId, int epoch) {
+    ByteBuffer encode(long producerId, int epoch, long sequence) {
         RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT, bytes + 16 * messages);
         ByteBuf batch;
         try {
@@ -81,7 +85,7 @@ final class SendBatch {
             throw e;
         }
         try {
-            RecordBatchBuilder.stamp(batch, producerId, epoch, 0);
+            RecordBatchBuilder.stamp(batch, producerId, epoch, sequence);
             return ByteBuffer.wrap(ByteBufUtil.getBytes(batch));
         } finally {
             batch.release();

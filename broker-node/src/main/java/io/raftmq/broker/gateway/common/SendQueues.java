@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
+import java.util.LinkedHashMap;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
@@ -25,22 +26,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting sends of some partitions, with one batch in flight for each. Every batch has a new producer epoch and starts at
- * sequence 0: a resend is recognized, a batch that was given up can never be stored after its successor, and an idle partition
- * needs no state here. Owned by one event loop.
+ * The waiting sends of some partitions, with one batch in flight for each. A partition's batches have consecutive sequences,
+ * so a resend is recognized. After a failure the next batch starts a new producer epoch, so a batch that was given up can never
+ * be stored after its successor. Owned by one event loop.
  */
 final class SendQueues {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** How long a send waits for an election. RocketMQ's clients give up after 3 s, and need time to try another queue. */
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(2);
 
+    /** Forgetting a partition's position only costs it a new epoch. */
+    private static final int MAX_POSITIONS = 8_192;
+
     private final GatewayServices node;
     private final EventLoop loop;
     /** A partition is present while it has a batch in flight, or one is about to leave. */
     private final Map<GroupId, ArrayDeque<PendingSend>> waiting = new HashMap<>();
 
+    /** Of the partitions whose last batch was stored, least recently used first. */
+    private final Map<GroupId, Position> positions = new LinkedHashMap<>();
+
     private @Nullable CompletableFuture<Long> producerId;
     private int epoch;
+
+    /** What a partition's next batch is stamped with. */
+    private record Position(long producerId, int epoch, long sequence) {}
 
     SendQueues(GatewayServices node, EventLoop loop) {
         this.node = node;
@@ -71,8 +81,7 @@ final class SendQueues {
             return;
         }
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
-        var unused = producerId()
-                .thenCompose(id -> produce(partition, batch, id))
+        var unused = store(partition, batch)
                 .whenComplete((response, thrown) -> {
                     loop.execute(() -> sendNext(partition));
                     if (thrown == null) {
@@ -84,7 +93,25 @@ final class SendQueues {
                 });
     }
 
-    private CompletableFuture<Response<ProduceResponse>> produce(GroupId partition, SendBatch batch, long id) {
+    private CompletableFuture<Response<ProduceResponse>> store(GroupId partition, SendBatch batch) {
+        Position position = positions.remove(partition);
+        if (position == null) {
+            return producerId().thenCompose(id -> produce(partition, batch, new Position(id, epoch++, 0)));
+        }
+        return CompletableFuture.completedFuture(position)
+                .thenCompose(next -> produce(partition, batch, next))
+                .exceptionallyCompose(thrown ->
+                        isForgotten(thrown) ? store(partition, batch) : CompletableFuture.failedFuture(thrown));
+    }
+
+    /** Whether the batch was not stored because the partition no longer knows the ones before it, as after a long idle time. */
+    private static boolean isForgotten(Throwable thrown) {
+        return Futures.cause(thrown) instanceof CallFailedException failed
+                && !failed.outcomeUnknown()
+                && (failed.code() == ErrorCode.UNKNOWN_PRODUCER || failed.code() == ErrorCode.SEQUENCE_GAP);
+    }
+
+    private CompletableFuture<Response<ProduceResponse>> produce(GroupId partition, SendBatch batch, Position at) {
         Send first = batch.first();
         ProduceRequest.Builder header =
                 ProduceRequest.newBuilder().setTopicUid(partition.topicUid()).setPartition(partition.partition());
@@ -97,10 +124,17 @@ final class SendQueues {
                 .call(
                         caller,
                         Request.of(ApiKey.PRODUCE, header.build(), ProduceResponse.parser())
-                                .withPayload(batch.encode(id, epoch++))
+                                .withPayload(batch.encode(at.producerId(), at.epoch(), at.sequence()))
                                 .withTimeout(TIMEOUT)
                                 .retryingFor(ELECTION_WAIT)
-                                .asRepeatable());
+                                .asRepeatable())
+                .thenApply(response -> {
+                    positions.put(partition, new Position(at.producerId(), at.epoch(), at.sequence() + batch.messages()));
+                    if (positions.size() > MAX_POSITIONS) {
+                        positions.remove(positions.keySet().iterator().next());
+                    }
+                    return response;
+                });
     }
 
     /** The sends behind a batch that found no leader have waited for the same election. */

@@ -24,16 +24,18 @@ public final class RouteHandler implements CommandHandler {
 
     @Override
     public CompletableFuture<Command> handle(Exchange exchange) {
-        return queues(exchange, exchange.request().text("topic"))
+        String topic = exchange.request().text("topic");
+        if (topic.equals(TopicNames.AUTO_CREATE) && exchange.image().settings().autoCreateTopics()) {
+            return CompletableFuture.completedFuture(
+                    exchange.request().success().withBody(JsonBody.write(routes.autoCreateRoute(exchange.connection()))));
+        }
+        return queues(exchange, topic)
                 .thenApply(queues -> exchange.request()
                         .success()
                         .withBody(JsonBody.write(routes.route(exchange.connection(), queues))));
     }
 
     private CompletableFuture<Integer> queues(Exchange exchange, String topic) {
-        if (topic.equals(TopicNames.AUTO_CREATE) && exchange.image().settings().autoCreateTopics()) {
-            return CompletableFuture.completedFuture(Topics.AUTO_CREATE_QUEUES);
-        }
         if (TopicNames.isImplicit(topic) || topic.equals(cluster) || topic.equals(cluster + "_REPLY_TOPIC")) {
             return CompletableFuture.completedFuture(exchange.image()
                     .topic(topic)

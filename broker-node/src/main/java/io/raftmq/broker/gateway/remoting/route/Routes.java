@@ -42,13 +42,22 @@ public final class Routes {
 
     /** The body of a route response. */
     public ObjectNode route(ClientConnection client, int queues) {
+        return route(client, queues, 0);
+    }
+
+    /** The route that stands in for a topic yet to be created. Producers take each broker's queue count from its read queues. */
+    ObjectNode autoCreateRoute(ClientConnection client) {
+        return route(client, Topics.AUTO_CREATE_QUEUES, Topics.AUTO_CREATE_QUEUES);
+    }
+
+    private ObjectNode route(ClientConnection client, int queues, int secondReadQueues) {
         ObjectNode route = JsonBody.object();
         ArrayNode brokers = route.putArray("brokerDatas").addAll(brokers(client));
         route.putObject("filterServerTable");
         ArrayNode queueDatas = route.putArray("queueDatas");
         queueDatas.add(queues(BROKER, READ_WRITE, queues, queues));
         if (brokers.size() > 1) {
-            queueDatas.add(queues(SECOND_BROKER, WRITE, 0, queues));
+            queueDatas.add(queues(SECOND_BROKER, WRITE, secondReadQueues, queues));
         }
         return route;
     }

@@ -138,7 +138,7 @@ final class SendHandler implements CommandHandler {
         fields.put("TRACE_ON", "true");
         String uniqueKey = header.properties().get(MessageFields.UNIQ_KEY);
         if (uniqueKey != null) {
-            fields.put(header.batch() ? "batchUniqId" : "transactionId", uniqueKey);
+            fields.put("transactionId", uniqueKey);
         }
         MessageRecord first = send.messages().get(0);
         if (stored.held()

@@ -1,0 +1,159 @@
+package io.raftmq.broker.gateway.remoting.cluster;
+
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import io.raftmq.client.wire.proto.GatewayClient;
+import io.raftmq.client.wire.proto.GatewayClientChanges;
+import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewaySubscription;
+import java.util.List;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** How the directory of node 1 follows the clients of nodes 2 and 3. */
+class ClientChangesTest {
+    private final ClientDirectory directory = new ClientDirectory(1);
+    private final Peer two = new Peer(2);
+    private final Peer three = new Peer(3);
+    private final List<String> notified = new ArrayList<>();
+    private long clock;
+
+    private final class Peer {
+        final int id;
+        LocalClients clients = new LocalClients();
+        GatewayClientChanges last = GatewayClientChanges.getDefaultInstance();
+
+        Peer(int id) {
+            this.id = id;
+        }
+
+        void heartbeat(String client, String tags) {
+            clients.heard(
+                    GatewayClient.newBuilder()
+                            .setId(client)
+                            .setChangedMs(++clock)
+                            .addProducerGroups("shops")
+                            .addConsumers(GatewayConsumer.newBuilder()
+                                    .setGroup("billing")
+                                    .addSubscriptions(GatewaySubscription.newBuilder().setTopic("orders").setExpression(tags)))
+                            .build(),
+                    null);
+        }
+
+        GatewayClientChanges poll() {
+            last = clients.changesSince(last.getRun(), last.getVersion());
+            directory.apply(id, last);
+            return last;
+        }
+    }
+
+    @BeforeEach
+    void listen() {
+        directory.onGroupChange(notified::add);
+    }
+
+    @Test
+    void onlyChangesAreSent() {
+        two.heartbeat("a", "*");
+        two.heartbeat("b", "*");
+        assertThat(two.poll().getComplete()).isTrue();
+
+        two.heartbeat("a", "*");
+        assertThat(two.poll().getChangedList()).isEmpty();
+
+        two.clients.closed("b", null);
+        two.heartbeat("c", "*");
+        GatewayClientChanges changes = two.poll();
+        assertThat(changes.getComplete()).isFalse();
+        assertThat(changes.getChangedList()).map(GatewayClient::getId).containsExactly("c");
+        assertThat(changes.getRemovedList()).containsExactly("b");
+        assertThat(members()).containsExactly("a", "c");
+        assertThat(directory.producers("shops")).containsExactly("a", "c");
+    }
+
+    @Test
+    void aClientThatReconnectsBetweenPollsCausesNoRebalance() {
+        two.heartbeat("a", "*");
+        two.poll();
+        two.clients.closed("a", null);
+        two.heartbeat("a", "*");
+
+        assertThat(two.poll().getRemovedList()).isEmpty();
+        assertThat(members()).containsExactly("a");
+        assertThat(notified).containsExactly("billing");
+    }
+
+    @Test
+    void aClientIsAMemberWhileAnyNodeHasIt() {
+        two.heartbeat("a", "*");
+        three.heartbeat("a", "*");
+        two.poll();
+        three.poll();
+
+        directory.forgetNode(2);
+        assertThat(members()).containsExactly("a");
+        assertThat(directory.nodesOf("a")).containsExactly(3);
+        assertThat(notified).hasSize(1);
+
+        directory.forgetNode(3);
+        assertThat(directory.consumerGroups()).isEmpty();
+        assertThat(directory.producerGroups()).isEmpty();
+        assertThat(notified).hasSize(2);
+    }
+
+    @Test
+    void theNewestSubscriptionHolds() {
+        three.heartbeat("a", "old");
+        two.heartbeat("a", "new");
+        two.poll();
+        three.poll();
+
+        assertThat(directory.member("billing", "a").consumer().getSubscriptions(0).getExpression()).isEqualTo("new");
+    }
+
+    @Test
+    void aNodeThatMissedTooManyRemovalsGetsAllClients() {
+        two.heartbeat("stays", "*");
+        two.heartbeat("leaves", "*");
+        two.poll();
+        two.clients.closed("leaves", null);
+        for (int i = 0; i < 5_000; i++) {
+            two.heartbeat("brief-" + i, "*");
+            two.clients.closed("brief-" + i, null);
+        }
+
+        assertThat(two.poll().getComplete()).isTrue();
+        assertThat(members()).containsExactly("stays");
+        assertThat(two.poll().getComplete()).isFalse();
+    }
+
+    @Test
+    void aRestartedNodeReplacesItsClientsThoughItsVersionIsTheSame() {
+        two.heartbeat("before", "*");
+        two.poll();
+        two.clients = new LocalClients();
+        two.heartbeat("after", "*");
+
+        two.poll();
+
+        assertThat(members()).containsExactly("after");
+    }
+
+    @Test
+    void subscriptionsAreBoundedAndALeavingClientFreesItsShare() {
+        String large = "x".repeat(4 << 20);
+        two.heartbeat("a", large);
+
+        assertThatThrownBy(() -> two.heartbeat("b", large)).isInstanceOf(RefusedException.class);
+        two.clients.closed("a", null);
+        two.heartbeat("b", large);
+        two.poll();
+        assertThat(members()).containsExactly("b");
+    }
+
+    private List<String> members() {
+        return directory.members("billing").stream().map(ClientDirectory.Member::id).toList();
+    }
+}
