@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.util.Optional;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -50,6 +49,7 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.RaftStore;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;

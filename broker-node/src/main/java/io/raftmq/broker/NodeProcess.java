@@ -1,13 +1,13 @@
 package io.raftmq.broker;
 
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
 import io.raftmq.broker.config.BrokerConfig;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

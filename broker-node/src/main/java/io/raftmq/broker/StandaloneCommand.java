@@ -1,15 +1,15 @@
 package io.raftmq.broker;
 
-import java.util.ArrayList;
-import io.raftmq.meta.record.FeatureLevel;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
+import io.raftmq.meta.record.FeatureLevel;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -48,9 +48,10 @@ final class StandaloneCommand implements Callable<Integer> {
     @Option(
             names = "--namesrv-port",
             paramLabel = "PORT",
-            description = "Name server port for RocketMQ clients; -1 turns them off, 0 takes a free port. Default 9876, or 0 "
-                    + "with another --port. With 9876 the broker port is 10911, otherwise a free one. A port that is in "
-                    + "use is replaced by a free one.")
+            description =
+                    "Name server port for RocketMQ clients; -1 turns them off, 0 takes a free port. Default 9876, or 0 "
+                            + "with another --port. With 9876 the broker port is 10911, otherwise a free one. A port that is in "
+                            + "use is replaced by a free one.")
     private @Nullable Integer nameServerPort;
 
     @Override
@@ -85,7 +86,8 @@ final class StandaloneCommand implements Callable<Integer> {
                         "raft.port", Integer.toString(port + 1),
                         "http.port", Integer.toString(port + 2),
                         "rocketmq.namesrv.port", Integer.toString(nameServer),
-                        "rocketmq.broker.port", Integer.toString(nameServer == USUAL_NAMESRV_PORT ? USUAL_BROKER_PORT : 0),
+                        "rocketmq.broker.port",
+                                Integer.toString(nameServer == USUAL_NAMESRV_PORT ? USUAL_BROKER_PORT : 0),
                         "rocketmq.port-fallback", "true"),
                 environment);
     }

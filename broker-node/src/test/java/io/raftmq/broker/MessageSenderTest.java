@@ -1,50 +1,49 @@
 package io.raftmq.broker;
 
-import org.junit.jupiter.api.AfterAll;
-import io.raftmq.client.wire.ApiKey;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.broker.api.BrokerApi;
-import java.nio.ByteBuffer;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.MessageSender;
+import io.raftmq.broker.gateway.common.Send;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.store.EventLoops;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.time.Duration;
-import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.store.EventLoops;
-import io.raftmq.client.wire.proto.FetchRequest;
-import io.raftmq.client.wire.proto.FetchResponse;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import io.raftmq.broker.gateway.common.Futures;
-import io.raftmq.broker.gateway.common.GatewayServices;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.client.wire.MessageRecord;
-import io.raftmq.broker.gateway.common.MessageSender;
-import io.raftmq.meta.model.MetadataImage;
-import java.nio.file.Path;
-import java.util.Queue;
-import io.raftmq.client.RaftMqClient;
-import io.raftmq.broker.gateway.common.Send;
-import io.raftmq.broker.gateway.common.StoredRecord;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.raftmq.broker.api.Request;
-import io.raftmq.broker.api.Response;
-import io.raftmq.client.TopicPartition;
-import io.raftmq.meta.model.Topic;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The gateways' sender on three nodes, with faults injected between it and the broker API. */
 @Tag("cluster")
@@ -82,7 +81,12 @@ class MessageSenderTest {
         cluster.awaitPreferredLeader(cluster.createTopic(name, 1));
         topic = node.api().image().topic(name).orElseThrow();
         sender = new MessageSender(new GatewayServices(
-                node.view().config(), withFaults(node.api()), node.view().access(), node.view().server(), null, loops));
+                node.view().config(),
+                withFaults(node.api()),
+                node.view().access(),
+                node.view().server(),
+                null,
+                loops));
     }
 
     @Test
@@ -103,7 +107,8 @@ class MessageSenderTest {
         sends.forEach((name, result) -> assertThat(result.join().positions())
                 .map(offset -> stored.get(offset.intValue()))
                 .containsExactly(name + "a", name + "b"));
-        assertThat(IntStream.range(0, 500).mapToObj(i -> sends.get("0-" + i).join().positions().get(0)))
+        assertThat(IntStream.range(0, 500)
+                        .mapToObj(i -> sends.get("0-" + i).join().positions().get(0)))
                 .isSorted();
         assertThat(batches).hasValueBetween(2, 3);
         assertThat(client.admin().audit(topic.name()).catchUp()).singleElement().satisfies(audit -> {
@@ -206,7 +211,21 @@ class MessageSenderTest {
 
     private static MessageRecord message(String body, Map<String, String> properties, long deliverAtMs) {
         return new MessageRecord(
-                0, 1, body.getBytes(UTF_8), null, List.of(), null, null, properties, 0, null, deliverAtMs, 0, 0, null, 0,
+                0,
+                1,
+                body.getBytes(UTF_8),
+                null,
+                List.of(),
+                null,
+                null,
+                properties,
+                0,
+                null,
+                deliverAtMs,
+                0,
+                0,
+                null,
+                0,
                 MessageRecord.UNSET);
     }
 
@@ -214,10 +233,14 @@ class MessageSenderTest {
     private List<String> stored() throws Exception {
         List<String> bodies = new ArrayList<>();
         Nodes.await("the partition is read", () -> {
-            try (WireProbe probe = new WireProbe(cluster.node(cluster.leaderOf(topic.uid())).clientPort())) {
+            try (WireProbe probe =
+                    new WireProbe(cluster.node(cluster.leaderOf(topic.uid())).clientPort())) {
                 WireProbe.Reply reply = probe.ask(
                         ApiKey.FETCH,
-                        FetchRequest.newBuilder().setTopicUid(topic.uid()).setOffset(bodies.size()).build());
+                        FetchRequest.newBuilder()
+                                .setTopicUid(topic.uid())
+                                .setOffset(bodies.size())
+                                .build());
                 if (reply.failed()) {
                     return false;
                 }
@@ -233,32 +256,24 @@ class MessageSenderTest {
     }
 
     private BrokerApi withFaults(BrokerApi api) {
-        return new BrokerApi() {
-            @Override
-            @SuppressWarnings("unchecked")
-            public <T> CompletableFuture<Response<T>> call(Caller caller, Request<T> request) {
-                if (request.api() != ApiKey.PRODUCE) {
-                    return api.call(caller, request);
-                }
-                batches.incrementAndGet();
-                // An election on an overloaded machine may take longer than a send waits for it.
-                Request<T> patient = request.withTimeout(Duration.ofSeconds(60));
-                Supplier<CompletableFuture<?>> produce = () -> CompletableFuture.supplyAsync(
-                                () -> api.call(caller, patient), task -> caller.later(0, task))
+        return (BrokerApi) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {BrokerApi.class},
+                (proxy, method, arguments) -> method.getName().equals("call")
+                                && arguments[1] instanceof Request<?> request
+                                && request.api() == ApiKey.PRODUCE
+                        ? produce(api, (Caller) arguments[0], request)
+                        : method.invoke(api, arguments));
+    }
+
+    private <T> CompletableFuture<?> produce(BrokerApi api, Caller caller, Request<T> request) {
+        batches.incrementAndGet();
+        // An election on an overloaded machine may take longer than a send waits for it.
+        Request<T> patient = request.withTimeout(Duration.ofSeconds(60));
+        Supplier<CompletableFuture<?>> produce =
+                () -> CompletableFuture.supplyAsync(() -> api.call(caller, patient), task -> caller.later(0, task))
                         .thenCompose(call -> call);
-                Fault fault = faults.poll();
-                return (CompletableFuture<Response<T>>) (fault == null ? produce.get() : fault.apply(produce));
-            }
-
-            @Override
-            public int leaderOf(long topicUid, int partition) {
-                return api.leaderOf(topicUid, partition);
-            }
-
-            @Override
-            public MetadataImage image() {
-                return api.image();
-            }
-        };
+        Fault fault = faults.poll();
+        return fault == null ? produce.get() : fault.apply(produce);
     }
 }

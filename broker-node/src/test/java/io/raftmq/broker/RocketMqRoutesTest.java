@@ -1,33 +1,35 @@
 package io.raftmq.broker;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.function.Predicate;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.broker.gateway.remoting.route.RouteHandler;
-import java.util.Set;
-import java.net.Socket;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.route.RouteHandler;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The routes that nodes give RocketMQ clients. */
 @Tag("cluster")
 class RocketMqRoutesTest {
-    private static final Map<String, String> GATEWAY = Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0");
+    private static final Map<String, String> GATEWAY =
+            Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0");
 
     @TempDir
     Path dir;
@@ -58,8 +60,9 @@ class RocketMqRoutesTest {
         cluster = new TestCluster(dir, 3, GATEWAY);
         cluster.createTopic("orders", 2);
 
-        JsonNode all = awaitRoute(route -> Set.copyOf(addresses(route, 0).values()).size() == 3
-                && !addresses(route, 1).containsValue(nameServer(1)));
+        JsonNode all =
+                awaitRoute(route -> Set.copyOf(addresses(route, 0).values()).size() == 3
+                        && !addresses(route, 1).containsValue(nameServer(1)));
         assertThat(queues(all)).containsExactly("raftmq perm=6 read=2 write=2", "raftmq-2 perm=2 read=0 write=2");
         assertThat(addresses(all, 0)).containsAllEntriesOf(Map.of("1", broker(1), "2", broker(2), "3", broker(3)));
         assertThat(List.of(addresses(all, 0).get("0"), addresses(all, 1).get("0")))
@@ -107,10 +110,14 @@ class RocketMqRoutesTest {
         int port = Integer.parseInt(nameServer(node).substring("127.0.0.1:".length()));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(CommandCodec.encode(Command.request(RouteHandler.CODE, Map.of("topic", topic))));
+            socket.getOutputStream()
+                    .write(CommandCodec.encode(Command.request(RouteHandler.CODE, Map.of("topic", topic))));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int length = in.readInt();
-            return CommandCodec.decode(ByteBuffer.allocate(4 + length).putInt(length).put(in.readNBytes(length)).array());
+            return CommandCodec.decode(ByteBuffer.allocate(4 + length)
+                    .putInt(length)
+                    .put(in.readNBytes(length))
+                    .array());
         }
     }
 

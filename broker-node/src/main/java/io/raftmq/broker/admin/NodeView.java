@@ -1,10 +1,8 @@
 package io.raftmq.broker.admin;
 
-import java.util.Optional;
-import io.raftmq.broker.gateway.remoting.RemotingGateway;
-import java.util.function.Supplier;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.PartitionHost;
 import io.raftmq.broker.metrics.BrokerCounters;
@@ -17,7 +15,9 @@ import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A running node as its operators see it.

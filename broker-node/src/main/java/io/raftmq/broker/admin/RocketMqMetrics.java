@@ -1,10 +1,10 @@
 package io.raftmq.broker.admin;
 
-import java.util.function.Function;
-import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
-import java.util.function.ToDoubleFunction;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** The metrics of the gateway for RocketMQ clients. They are 0 on a node without one. */
 final class RocketMqMetrics {

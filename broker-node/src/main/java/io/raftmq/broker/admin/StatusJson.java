@@ -1,15 +1,15 @@
 package io.raftmq.broker.admin;
 
-import java.util.Optional;
-import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.RaftGroup;
 import java.util.Comparator;
+import java.util.Optional;
 
 /**
  * The answer of {@code /status}:
@@ -39,7 +39,8 @@ final class StatusJson {
         status.put("raft", node.config().advertisedHost() + ":" + node.config().raftPort());
         Optional<RemotingGateway> rocketMq = node.rocketMq().get();
         status.put("namesrv", rocketMq.map(RemotingGateway::nameServerAddress).orElse(null));
-        status.put("rocketmq_broker", rocketMq.map(RemotingGateway::brokerAddress).orElse(null));
+        status.put(
+                "rocketmq_broker", rocketMq.map(RemotingGateway::brokerAddress).orElse(null));
         status.put("feature_level", image.featureLevel());
         status.putObject("metadata")
                 .put("index", image.index())

@@ -1,12 +1,11 @@
 package io.raftmq.chaos.deploy;
 
-import io.raftmq.chaos.cluster.FreePorts;
-import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.raftmq.chaos.cluster.FreePorts;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,7 +162,8 @@ class ClusterScriptTest {
 
     @Test
     void showsTheNameServerThatANodeReports() throws Exception {
-        AtomicReference<String> status = new AtomicReference<>("{\"namesrv\":\"127.0.0.1:4321\",\"feature_level\":2,\"x\":0}");
+        AtomicReference<String> status =
+                new AtomicReference<>("{\"namesrv\":\"127.0.0.1:4321\",\"feature_level\":2,\"x\":0}");
         HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         http.createContext("/", exchange -> {
             byte[] body = status.get().getBytes(StandardCharsets.UTF_8);

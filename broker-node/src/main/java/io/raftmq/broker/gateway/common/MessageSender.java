@@ -1,8 +1,8 @@
 package io.raftmq.broker.gateway.common;
 
+import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
-import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;

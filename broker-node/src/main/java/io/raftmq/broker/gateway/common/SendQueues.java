@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.common;
 
-import java.util.LinkedHashMap;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
@@ -20,6 +19,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -81,16 +81,15 @@ final class SendQueues {
             return;
         }
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
-        var unused = store(partition, batch)
-                .whenComplete((response, thrown) -> {
-                    loop.execute(() -> sendNext(partition));
-                    if (thrown == null) {
-                        batch.complete(response.header());
-                    } else {
-                        batch.fail(Futures.cause(thrown));
-                        failOverdue(queue, Futures.cause(thrown));
-                    }
-                });
+        var unused = store(partition, batch).whenComplete((response, thrown) -> {
+            loop.execute(() -> sendNext(partition));
+            if (thrown == null) {
+                batch.complete(response.header());
+            } else {
+                batch.fail(Futures.cause(thrown));
+                failOverdue(queue, Futures.cause(thrown));
+            }
+        });
     }
 
     private CompletableFuture<Response<ProduceResponse>> store(GroupId partition, SendBatch batch) {
@@ -129,7 +128,8 @@ final class SendQueues {
                                 .retryingFor(ELECTION_WAIT)
                                 .asRepeatable())
                 .thenApply(response -> {
-                    positions.put(partition, new Position(at.producerId(), at.epoch(), at.sequence() + batch.messages()));
+                    positions.put(
+                            partition, new Position(at.producerId(), at.epoch(), at.sequence() + batch.messages()));
                     if (positions.size() > MAX_POSITIONS) {
                         positions.remove(positions.keySet().iterator().next());
                     }

@@ -26,8 +26,9 @@ public final class RouteHandler implements CommandHandler {
     public CompletableFuture<Command> handle(Exchange exchange) {
         String topic = exchange.request().text("topic");
         if (topic.equals(TopicNames.AUTO_CREATE) && exchange.image().settings().autoCreateTopics()) {
-            return CompletableFuture.completedFuture(
-                    exchange.request().success().withBody(JsonBody.write(routes.autoCreateRoute(exchange.connection()))));
+            return CompletableFuture.completedFuture(exchange.request()
+                    .success()
+                    .withBody(JsonBody.write(routes.autoCreateRoute(exchange.connection()))));
         }
         return queues(exchange, topic)
                 .thenApply(queues -> exchange.request()

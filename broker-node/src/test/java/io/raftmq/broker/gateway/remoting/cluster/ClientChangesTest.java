@@ -1,16 +1,17 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayClientChanges;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
+import java.util.ArrayList;
 import java.util.List;
-import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** How the directory of node 1 follows the clients of nodes 2 and 3. */
 class ClientChangesTest {
@@ -37,7 +38,9 @@ class ClientChangesTest {
                             .addProducerGroups("shops")
                             .addConsumers(GatewayConsumer.newBuilder()
                                     .setGroup("billing")
-                                    .addSubscriptions(GatewaySubscription.newBuilder().setTopic("orders").setExpression(tags)))
+                                    .addSubscriptions(GatewaySubscription.newBuilder()
+                                            .setTopic("orders")
+                                            .setExpression(tags)))
                             .build(),
                     null);
         }
@@ -110,7 +113,12 @@ class ClientChangesTest {
         two.poll();
         three.poll();
 
-        assertThat(directory.member("billing", "a").consumer().getSubscriptions(0).getExpression()).isEqualTo("new");
+        assertThat(directory
+                        .member("billing", "a")
+                        .consumer()
+                        .getSubscriptions(0)
+                        .getExpression())
+                .isEqualTo("new");
     }
 
     @Test
@@ -154,6 +162,8 @@ class ClientChangesTest {
     }
 
     private List<String> members() {
-        return directory.members("billing").stream().map(ClientDirectory.Member::id).toList();
+        return directory.members("billing").stream()
+                .map(ClientDirectory.Member::id)
+                .toList();
     }
 }
