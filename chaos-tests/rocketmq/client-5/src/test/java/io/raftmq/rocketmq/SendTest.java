@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.compression.CompressionType;
+import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -270,13 +272,21 @@ class SendTest {
         return producer;
     }
 
-    /** By reflection, since 4.9 has the setter only in the producer's implementation. */
+    /**
+     * 4.9 takes its compressor from a system property. Its setter is in the producer's implementation, and changes only the flag
+     * that names the compression.
+     */
     @SuppressWarnings("deprecation")
     static DefaultMQProducer compressing(DefaultMQProducer producer, CompressionType type) throws Exception {
         boolean own = Stream.of(DefaultMQProducer.class.getMethods())
                 .anyMatch(method -> method.getName().equals("setCompressType"));
         Object target = own ? producer : producer.getDefaultMQProducerImpl();
         target.getClass().getMethod("setCompressType", CompressionType.class).invoke(target, type);
+        if (!own) {
+            Field compressor = target.getClass().getDeclaredField("compressor");
+            compressor.setAccessible(true);
+            compressor.set(target, CompressorFactory.getCompressor(type));
+        }
         return producer;
     }
 
