@@ -8,9 +8,24 @@ public final class ConsumeHandlers {
     private ConsumeHandlers() {}
 
     public static void register(CommandTable table, GatewayContext context) {
-        new MembershipHandlers(context).register(table);
-        new OffsetHandlers(context).register(table);
-        PullHandler pull = new PullHandler(context);
+        Subscriptions subscriptions =
+                new Subscriptions(context.clients()::members, context.counters(), System::nanoTime);
+        Rebalances rebalances = new Rebalances(context);
+        GroupReporter reporter = new GroupReporter(context, subscriptions);
+        context.clients().onGroupChange(group -> {
+            subscriptions.changed(group);
+            reporter.membersChanged(group);
+            rebalances.membersChanged(group);
+        });
+
+        QueueCalls queues = new QueueCalls();
+        ReadAhead readAhead = new ReadAhead();
+        new MembershipHandlers(context, queues).register(table);
+        new CommitHandlers(context, queues, reporter, rebalances).register(table);
+        new LockHandlers(context, queues, rebalances, readAhead).register(table);
+        OffsetHandlers.register(table, context);
+        AssignmentHandlers.register(table, context);
+        PullHandler pull = new PullHandler(context, subscriptions, queues, rebalances, readAhead);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
     }

@@ -21,24 +21,40 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
     @SuppressWarnings("ArrayRecordComponent")
     record Encoded(long offset, byte[] bytes) {}
 
+    /** @param lost called for each message that is skipped although another member wants it */
     static Fetched of(
-            Response<FetchResponse> response, Topic topic, int partition, long from, StoredMessageWriter writer) {
+            Response<FetchResponse> response,
+            Topic topic,
+            ReadAhead.Key pull,
+            StoredMessageWriter writer,
+            Runnable lost) {
         FetchResponse header = response.header();
         String name = TopicNames.toClient(topic.name());
         List<Encoded> messages = new ArrayList<>();
-        long[] bytes = {0};
+        var progress = new Object() {
+            long next = pull.offset();
+            long bytes;
+            boolean cut;
+        };
         StoredRecord.decode(header.getBatchesList(), response.payload(), record -> {
-            if (record.offset() >= from) {
-                var place = new StoredMessageWriter.Place(name, topic.uid(), partition, record.offset(), false);
+            if (record.offset() < pull.offset()) {
+                return true;
+            }
+            PullFilter.Verdict verdict =
+                    progress.bytes < MAX_BYTES ? pull.filter().verdict(record.message()) : PullFilter.Verdict.STOP;
+            if (verdict == PullFilter.Verdict.DELIVER) {
+                var place = new StoredMessageWriter.Place(name, topic.uid(), pull.partition(), record.offset(), false);
                 byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
                 messages.add(new Encoded(record.offset(), encoded));
-                bytes[0] += encoded.length;
+                progress.bytes += encoded.length;
+            } else if (verdict == PullFilter.Verdict.LOSE) {
+                lost.run();
             }
-            return bytes[0] < MAX_BYTES;
+            progress.cut = verdict == PullFilter.Verdict.STOP;
+            progress.next = progress.cut ? record.offset() : record.offset() + 1;
+            return !progress.cut;
         });
-        long afterLast =
-                messages.isEmpty() ? from : messages.get(messages.size() - 1).offset() + 1;
-        long next = bytes[0] < MAX_BYTES ? Math.max(afterLast, header.getNextOffset()) : afterLast;
+        long next = progress.cut ? progress.next : Math.max(progress.next, header.getNextOffset());
         return new Fetched(messages, next, header.getLogStartOffset(), header.getEndOffset());
     }
 

@@ -53,12 +53,12 @@ final class Heartbeats {
     static GatewaySubscription subscription(JsonNode data) {
         return GatewaySubscription.newBuilder()
                 .setTopic(name(data, "topic"))
-                .setType(data.path("expressionType").asText(Filters.TAG))
+                .setType(data.path("expressionType").asText(Selector.TAG))
                 .setExpression(data.path("subString").asText("*"))
                 .build();
     }
 
-    private static String name(JsonNode object, String field) {
+    static String name(JsonNode object, String field) {
         String name = object.path(field).asText("");
         if (name.isEmpty() || name.length() > MAX_NAME) {
             throw new RefusedException(

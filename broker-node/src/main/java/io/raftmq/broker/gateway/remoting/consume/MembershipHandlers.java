@@ -1,8 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.netty.channel.EventLoop;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
@@ -13,7 +11,7 @@ import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.GatewayClient;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Heartbeats, and the member lists from which consumers divide a topic's queues among themselves. */
@@ -21,12 +19,16 @@ final class MembershipHandlers {
     private static final int HEART_BEAT = 34;
     private static final int UNREGISTER_CLIENT = 35;
     private static final int GET_CONSUMER_LIST_BY_GROUP = 38;
-    private static final int NOTIFY_CONSUMER_IDS_CHANGED = 40;
+
+    /** Below the 3 s that a client waits for the response. */
+    private static final int AWAIT_COMMITS_MS = 2_500;
 
     private final GatewayContext context;
     private final ClientDirectory clients;
+    private final QueueCalls queues;
 
-    MembershipHandlers(GatewayContext context) {
+    MembershipHandlers(GatewayContext context, QueueCalls queues) {
+        this.queues = queues;
         this.context = context;
         this.clients = context.clients();
     }
@@ -35,8 +37,6 @@ final class MembershipHandlers {
         table.register(HEART_BEAT, this::heartbeat);
         table.register(UNREGISTER_CLIENT, this::unregister);
         table.register(GET_CONSUMER_LIST_BY_GROUP, this::members);
-        EventLoop loop = context.node().loops().next();
-        clients.onGroupChange(group -> loop.execute(() -> notifyMembers(group)));
     }
 
     private CompletableFuture<Command> heartbeat(Exchange exchange) {
@@ -55,35 +55,34 @@ final class MembershipHandlers {
             exchange.requireGroup(group);
         }
         clients.requireOwner(request.text("clientID"), exchange.userName());
-        clients.unregister(request.text("clientID"), request.text("producerGroup", ""), group);
-        return CompletableFuture.completedFuture(request.success());
+        // The members that take its queues over must find its last commits.
+        return queues.awaitEarlier(exchange, AWAIT_COMMITS_MS).thenApply(done -> {
+            clients.unregister(request.text("clientID"), request.text("producerGroup", ""), group);
+            return request.success();
+        });
     }
 
-    /** After an error a client keeps its queues, whereas a short list would give a queue two owners. */
     private CompletableFuture<Command> members(Exchange exchange) {
-        String group = exchange.request().text("consumerGroup");
-        exchange.requireGroup(group);
+        ObjectNode body = JsonBody.object();
+        memberIds(context, exchange, exchange.request().text("consumerGroup"))
+                .forEach(body.putArray("consumerIdList")::add);
+        return CompletableFuture.completedFuture(exchange.request().success().withBody(JsonBody.write(body)));
+    }
+
+    /** Sorted. After an error a client keeps its queues, whereas a short list would give a queue two owners. */
+    static List<String> memberIds(GatewayContext context, Exchange exchange, String group) {
+        GroupAccess.require(exchange, group);
         if (!context.nodes().hasHeardFromAll()) {
             throw new RefusedException(
                     ResponseCode.SERVICE_NOT_AVAILABLE, "this node has just started and does not know all members yet");
         }
-        ObjectNode body = JsonBody.object();
-        ArrayNode ids = body.putArray("consumerIdList");
-        clients.members(group).forEach(member -> ids.add(member.id()));
+        List<String> ids = context.clients().members(group).stream()
+                .map(ClientDirectory.Member::id)
+                .toList();
         if (ids.isEmpty()) {
             throw new RefusedException(
                     ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + RefusedException.quote(group));
         }
-        return CompletableFuture.completedFuture(exchange.request().success().withBody(JsonBody.write(body)));
-    }
-
-    private void notifyMembers(String group) {
-        Command changed = Command.request(NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group));
-        for (ClientDirectory.Member member : clients.members(group)) {
-            ClientConnection connection = clients.connection(member.id());
-            if (connection != null) {
-                connection.sendOneWay(changed);
-            }
-        }
+        return ids;
     }
 }

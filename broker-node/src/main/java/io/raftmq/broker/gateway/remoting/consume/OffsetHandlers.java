@@ -2,18 +2,13 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.gateway.remoting.codec.RefusedException;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
-import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.CommitOffsetRequest;
-import io.raftmq.client.wire.proto.CommitOffsetResponse;
-import io.raftmq.client.wire.proto.FetchOffsetRequest;
-import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.meta.model.Topic;
@@ -21,91 +16,92 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The offsets of queues and of consumer groups. */
+/** The bounds of queues, and their offsets by time. */
 final class OffsetHandlers {
-    private static final int QUERY_CONSUMER_OFFSET = 14;
-    private static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int SEARCH_OFFSET_BY_TIMESTAMP = 29;
     private static final int GET_MAX_OFFSET = 30;
     private static final int GET_MIN_OFFSET = 31;
+    private static final int GET_EARLIEST_MSG_STORETIME = 32;
+    private static final long NO_TIME = -1;
 
-    private final GatewayContext context;
+    private OffsetHandlers() {}
 
-    OffsetHandlers(GatewayContext context) {
-        this.context = context;
-    }
-
-    void register(CommandTable table) {
-        table.register(QUERY_CONSUMER_OFFSET, exchange -> ofQueue(exchange, topic -> committed(exchange, topic)));
-        table.register(UPDATE_CONSUMER_OFFSET, exchange -> ofQueue(exchange, topic -> commit(exchange, topic)));
-        table.register(
-                GET_MIN_OFFSET,
-                exchange -> list(exchange, ListOffsetsRequest.newBuilder().setEarliest(true)));
-        table.register(
-                GET_MAX_OFFSET,
-                exchange -> list(exchange, ListOffsetsRequest.newBuilder().setLatest(true)));
+    static void register(CommandTable table, GatewayContext context) {
         table.register(
                 SEARCH_OFFSET_BY_TIMESTAMP,
-                exchange -> list(
+                exchange -> respond(context, exchange, "offset", 0, topic -> search(exchange, topic)));
+        table.register(
+                GET_MAX_OFFSET,
+                exchange -> respond(
+                        context,
                         exchange,
-                        ListOffsetsRequest.newBuilder()
-                                .setTimeMs(exchange.request().number("timestamp"))));
+                        "offset",
+                        0,
+                        topic -> bounds(exchange, topic).thenApply(ListOffsetsResponse::getEndOffset)));
+        table.register(
+                GET_MIN_OFFSET,
+                exchange -> respond(
+                        context,
+                        exchange,
+                        "offset",
+                        0,
+                        topic -> bounds(exchange, topic).thenApply(ListOffsetsResponse::getLogStartOffset)));
+        table.register(
+                GET_EARLIEST_MSG_STORETIME,
+                exchange -> respond(context, exchange, "timestamp", NO_TIME, topic -> earliestTime(exchange, topic)));
     }
 
-    /** Responds with an offset; with 0 for a retry topic that does not exist yet. */
-    private CompletableFuture<Command> ofQueue(Exchange exchange, Function<Topic, CompletableFuture<Long>> offset) {
+    /** Responds with one number about the request's topic; with {@code ifEmpty} for a retry topic that does not exist yet. */
+    static CompletableFuture<Command> respond(
+            GatewayContext context,
+            Exchange exchange,
+            String field,
+            long ifEmpty,
+            Function<Topic, CompletableFuture<Long>> value) {
         String name = exchange.request().text("topic");
         exchange.requireReceive(TopicNames.toNative(name));
-        return context.topics()
-                .find(exchange, name)
-                .thenCompose(topic -> {
-                    if (topic.isEmpty() && !TopicNames.isImplicit(name)) {
-                        throw Topics.missing(name);
-                    }
-                    return topic.map(offset).orElse(CompletableFuture.completedFuture(0L));
-                })
-                .thenApply(found -> exchange.request().success().withFields(Map.of("offset", found.toString())));
+        // An implicit topic is taken for empty without asking the metadata leader, which may be unavailable.
+        CompletableFuture<Long> found = TopicNames.isImplicit(name)
+                ? exchange.image().topic(name).map(value).orElse(CompletableFuture.completedFuture(ifEmpty))
+                : context.topics().require(exchange, name).thenCompose(value);
+        return found.thenApply(number -> exchange.request().success().withFields(Map.of(field, number.toString())));
     }
 
-    private CompletableFuture<Command> list(Exchange exchange, ListOffsetsRequest.Builder at) {
-        at.setPartition(exchange.request().integer("queueId"));
-        return ofQueue(
-                exchange,
-                topic -> exchange.call(Request.of(
-                                        ApiKey.LIST_OFFSETS,
-                                        at.setTopicUid(topic.uid()).build(),
-                                        ListOffsetsResponse.parser())
-                                .asRepeatable())
-                        .thenApply(response -> response.header().getOffset()));
+    /** The first offset stored at or after the time; with the upper boundary, the last one at or before it. */
+    private static CompletableFuture<Long> search(Exchange exchange, Topic topic) {
+        long time = Math.min(Long.MAX_VALUE - 1, exchange.request().number("timestamp"));
+        boolean upper = exchange.request().text("boundaryType", "").equalsIgnoreCase("upper");
+        return list(exchange, topic, ListOffsetsRequest.newBuilder().setTimeMs(upper ? time + 1 : time))
+                .thenApply(found ->
+                        upper ? Math.max(found.getLogStartOffset(), found.getOffset() - 1) : found.getOffset());
     }
 
-    private static CompletableFuture<Long> committed(Exchange exchange, Topic topic) {
-        Command request = exchange.request();
-        FetchOffsetRequest header = FetchOffsetRequest.newBuilder()
-                .setGroup(request.text("consumerGroup"))
-                .setTopicUid(topic.uid())
-                .setPartition(request.integer("queueId"))
-                .build();
-        return exchange.call(Request.of(ApiKey.FETCH_OFFSET, header, FetchOffsetResponse.parser())
+    private static CompletableFuture<Long> earliestTime(Exchange exchange, Topic topic) {
+        return bounds(exchange, topic)
+                .thenCompose(bounds -> exchange.call(Request.of(
+                                ApiKey.FETCH,
+                                FetchRequest.newBuilder()
+                                        .setTopicUid(topic.uid())
+                                        .setPartition(exchange.request().integer("queueId"))
+                                        .setOffset(bounds.getLogStartOffset())
+                                        .setMaxBytes(1)
+                                        .build(),
+                                FetchResponse.parser())
+                        .asRepeatable()))
+                .thenApply(response -> response.header().getBatchesCount() == 0
+                        ? NO_TIME
+                        : response.header().getBatches(0).getStoreTimeMs());
+    }
+
+    private static CompletableFuture<ListOffsetsResponse> bounds(Exchange exchange, Topic topic) {
+        return list(exchange, topic, ListOffsetsRequest.newBuilder().setLatest(true));
+    }
+
+    private static CompletableFuture<ListOffsetsResponse> list(
+            Exchange exchange, Topic topic, ListOffsetsRequest.Builder at) {
+        at.setTopicUid(topic.uid()).setPartition(exchange.request().integer("queueId"));
+        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, at.build(), ListOffsetsResponse.parser())
                         .asRepeatable())
-                .thenApply(response -> {
-                    if (response.header().getOffset() < 0) {
-                        throw new RefusedException(
-                                ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
-                    }
-                    return response.header().getOffset();
-                });
-    }
-
-    private static CompletableFuture<Long> commit(Exchange exchange, Topic topic) {
-        Command request = exchange.request();
-        CommitOffsetRequest header = CommitOffsetRequest.newBuilder()
-                .setGroup(request.text("consumerGroup"))
-                .setTopicUid(topic.uid())
-                .setPartition(request.integer("queueId"))
-                .setOffset(request.number("commitOffset"))
-                .build();
-        return exchange.call(Request.of(ApiKey.COMMIT_OFFSET, header, CommitOffsetResponse.parser()))
-                .thenApply(response -> header.getOffset());
+                .thenApply(response -> response.header());
     }
 }

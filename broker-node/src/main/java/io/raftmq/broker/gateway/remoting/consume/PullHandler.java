@@ -15,19 +15,19 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.FilterSyntax;
-import io.raftmq.client.wire.proto.FetchOffsetRequest;
-import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** PULL_MESSAGE and LITE_PULL_MESSAGE: reads a queue from an offset, as a long poll if the client allows it. */
 final class PullHandler implements CommandHandler {
@@ -40,13 +40,29 @@ final class PullHandler implements CommandHandler {
     private static final int FETCH_BYTES = 256 << 10;
     private static final int DECODE_ON_LOOP_BYTES = 512 << 10;
     private static final int LOOK_FOR_TOPIC_MS = 500;
+    private static final int HELD_BACK_MS = 1_000;
+
+    /** A 4.x client drops a queue 10 s after its offset moved, and takes it up again only in a rebalance. */
+    private static final int QUEUE_DROPPED_MS = 11_000;
     /** With the longest wait this stays below the 30 s after which clients give up. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final GatewayContext context;
-    private final ReadAhead readAhead = new ReadAhead();
+    private final Subscriptions subscriptions;
+    private final QueueCalls queues;
+    private final Rebalances rebalances;
+    private final ReadAhead readAhead;
 
-    PullHandler(GatewayContext context) {
+    PullHandler(
+            GatewayContext context,
+            Subscriptions subscriptions,
+            QueueCalls queues,
+            Rebalances rebalances,
+            ReadAhead readAhead) {
+        this.subscriptions = subscriptions;
+        this.queues = queues;
+        this.rebalances = rebalances;
+        this.readAhead = readAhead;
         this.context = context;
         context.every(Duration.ofSeconds(5), context.node().loops().next(), readAhead::evict);
     }
@@ -55,7 +71,7 @@ final class PullHandler implements CommandHandler {
     public CompletableFuture<Command> handle(Exchange exchange) {
         Command request = exchange.request();
         String name = request.text("topic");
-        exchange.requireGroup(request.text("consumerGroup"));
+        GroupAccess.require(exchange, request.text("consumerGroup"));
         exchange.requireReceive(TopicNames.toNative(name));
         long waitMs = (request.integer("sysFlag") & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis");
         int boundedWaitMs = (int) Math.max(0, Math.min(MAX_WAIT_MS, waitMs));
@@ -100,37 +116,69 @@ final class PullHandler implements CommandHandler {
                 .setOffset(key.offset())
                 .setMaxBytes(FETCH_BYTES)
                 .setMaxWaitMs(waitMs)
-                .setFilter(key.filter().equals(FilterSyntax.ALL) ? "" : key.filter())
+                .setFilter(key.filter().nativeFilter())
+                .setFence(fence(exchange, key.group()))
                 .build();
         return exchange.call(Request.of(ApiKey.FETCH, fetch, FetchResponse.parser())
                         .withTimeout(TIMEOUT)
                         .retryingFor(TIMEOUT)
                         .asRepeatable())
-                .thenCompose(response -> encode(exchange, response, topic, key))
-                .thenApply(fetched -> deliver(exchange, key, fetched, System.nanoTime()))
+                .thenCompose(response -> fetched(exchange, response, topic, key, waitMs))
                 .exceptionallyCompose(thrown -> recover(exchange, key, thrown));
     }
 
-    /** The pull's own subscription, else the one in its client's heartbeat, else the group's newest. */
-    private String filter(Exchange exchange) {
+    private PullFilter filter(Exchange exchange) {
         Command request = exchange.request();
-        if ((request.integer("sysFlag") & HAS_SUBSCRIPTION) != 0) {
-            return Filters.toNative(request.text("expressionType", Filters.TAG), request.text("subscription", "*"));
+        Selector sent = (request.integer("sysFlag") & HAS_SUBSCRIPTION) == 0
+                ? null
+                : Selector.of(request.text("expressionType", Selector.TAG), request.text("subscription", "*"));
+        return subscriptions.filter(request.text("consumerGroup"), request.text("topic"), member(exchange), sent);
+    }
+
+    private ClientDirectory.@Nullable Member member(Exchange exchange) {
+        return context.clients()
+                .member(
+                        exchange.request().text("consumerGroup"),
+                        exchange.connection().clientId());
+    }
+
+    private boolean isBroadcast(Exchange exchange, String group) {
+        ClientDirectory.Member member = member(exchange);
+        return member != null
+                ? member.consumer().getBroadcast()
+                : exchange.image()
+                        .group(group)
+                        .filter(known -> known.mode() == GroupMode.BROADCAST)
+                        .isPresent();
+    }
+
+    /** Clients clear the commit flag when they pull from another broker id than 0, so only the offset counts. */
+    private ReadFence fence(Exchange exchange, String group) {
+        return ReadFence.newBuilder()
+                .setGroup(group)
+                .setClassic(ClassicPull.newBuilder()
+                        .setClientId(exchange.connection().clientId())
+                        .setCommitOffset(exchange.request().number("commitOffset", 0))
+                        .setBroadcast(isBroadcast(exchange, group)))
+                .build();
+    }
+
+    private CompletableFuture<Command> fetched(
+            Exchange exchange, Response<FetchResponse> response, Topic topic, ReadAhead.Key key, int waitMs) {
+        FetchResponse header = response.header();
+        if (!filter(exchange).equals(key.filter())) {
+            // The subscriptions changed while the pull was parked, so it may have passed over messages that are wanted
+            // now.
+            Fetched nothing = new Fetched(List.of(), key.offset(), header.getLogStartOffset(), header.getEndOffset());
+            return CompletableFuture.completedFuture(deliver(exchange, key, nothing, 0));
         }
-        String group = request.text("consumerGroup");
-        String topic = request.text("topic");
-        ClientDirectory.Member own =
-                context.clients().member(group, exchange.connection().clientId());
-        return (own != null ? Stream.of(own) : context.clients().members(group).stream())
-                .sorted(Comparator.comparingLong(member -> -member.client().getChangedMs()))
-                .flatMap(member -> member.consumer().getSubscriptionsList().stream())
-                .filter(subscription -> subscription.getTopic().equals(topic))
-                .findFirst()
-                .map(subscription -> Filters.toNative(subscription.getType(), subscription.getExpression()))
-                .orElseThrow(() -> new RefusedException(
-                        ResponseCode.SUBSCRIPTION_NOT_EXIST,
-                        "no heartbeat of group " + RefusedException.quote(group) + " has subscribed to topic "
-                                + RefusedException.quote(topic)));
+        return encode(exchange, response, topic, key).thenCompose(fetched -> {
+            Command delivered = deliver(exchange, key, fetched, System.nanoTime());
+            boolean heldBack = fetched.nextOffset() == key.offset() && key.offset() < fetched.maxOffset();
+            return heldBack
+                    ? exchange.after(Math.min(waitMs, HELD_BACK_MS)).thenApply(due -> delivered)
+                    : CompletableFuture.completedFuture(delivered);
+        });
     }
 
     private CompletableFuture<Fetched> encode(
@@ -138,7 +186,8 @@ final class PullHandler implements CommandHandler {
         if (exchange.connection().isBehind()) {
             throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
         }
-        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key.partition(), key.offset(), context.writer());
+        Runnable lost = () -> subscriptions.lost(key.group(), TopicNames.toClient(topic.name()));
+        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, context.writer(), lost);
         return StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
                 ? CompletableFuture.completedFuture(encode.get())
                 : exchange.offLoop(encode);
@@ -157,7 +206,7 @@ final class PullHandler implements CommandHandler {
         int code = count > 0
                 ? ResponseCode.SUCCESS
                 : first.nextOffset() > key.offset() ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_NOT_FOUND;
-        return response(exchange, code, first, context.routes().pullFrom(key.topicUid(), key.partition()));
+        return response(exchange, code, first, pullFrom(exchange, key));
     }
 
     /** An error makes a consumer pause for seconds, so an election or a busy node looks like an empty queue. */
@@ -166,7 +215,7 @@ final class PullHandler implements CommandHandler {
             throw Futures.rethrow(thrown);
         }
         return switch (failed.code()) {
-            case OFFSET_OUT_OF_RANGE -> offsetMoved(exchange, key);
+            case OFFSET_OUT_OF_RANGE, POSITION_RESET -> offsetMoved(exchange, key);
             case NOT_LEADER, NOT_READY, TIMED_OUT, BUSY, QUOTA_EXCEEDED ->
                 exchange.after(Math.max(20, Math.min(1_000, failed.failure().getRetryAfterMs())))
                         .thenApply(due -> response(
@@ -180,26 +229,34 @@ final class PullHandler implements CommandHandler {
 
     /** The client discards its position on this response, so the bounds come from a leader that has confirmed its leadership. */
     private CompletableFuture<Command> offsetMoved(Exchange exchange, ReadAhead.Key key) {
-        FetchOffsetRequest header = FetchOffsetRequest.newBuilder()
+        ClassicQueueRequest query = ClassicQueueRequest.newBuilder()
                 .setGroup(key.group())
                 .setTopicUid(key.topicUid())
                 .setPartition(key.partition())
                 .build();
-        return exchange.call(Request.of(ApiKey.FETCH_OFFSET, header, FetchOffsetResponse.parser())
-                        .withTimeout(TIMEOUT)
-                        .asRepeatable())
-                .thenApply(response -> {
-                    long min = response.header().getLogStartOffset();
-                    long max = response.header().getEndOffset();
-                    long next = Math.max(min, Math.min(max, key.offset()));
-                    int code =
-                            next == key.offset() ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_OFFSET_MOVED;
-                    return response(
-                            exchange,
-                            code,
-                            new Fetched(List.of(), next, min, max),
-                            context.routes().pullFrom(key.topicUid(), key.partition()));
-                });
+        return queues.call(exchange, query, TIMEOUT).thenApply(queue -> {
+            long min = queue.getLogStartOffset();
+            long max = queue.getEndOffset();
+            long wanted =
+                    queue.getResetPending() && !isBroadcast(exchange, key.group()) ? queue.getOffset() : key.offset();
+            long next = Math.max(min, Math.min(max, wanted));
+            boolean moved = next != key.offset();
+            if (moved) {
+                rebalances.remind(exchange.connection(), key.group(), QUEUE_DROPPED_MS);
+            }
+            return response(
+                    exchange,
+                    moved ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
+                    new Fetched(List.of(), next, min, max),
+                    pullFrom(exchange, key));
+        });
+    }
+
+    /** The leader, once it has the client's heartbeat: a client sends no SQL92 pull to an address that has not answered one. */
+    private int pullFrom(Exchange exchange, ReadAhead.Key key) {
+        int leader = context.routes().pullFrom(key.topicUid(), key.partition());
+        List<Integer> heard = context.clients().nodesOf(exchange.connection().clientId());
+        return heard.isEmpty() || heard.contains(leader) ? leader : 0;
     }
 
     private static Command response(Exchange exchange, int code, Fetched fetched, int suggestedBroker) {

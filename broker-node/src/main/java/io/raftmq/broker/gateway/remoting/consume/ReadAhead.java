@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a fetch returned beyond one pull. A pull takes 32 messages and a stored batch may have thousands, so without this each
  * would be decoded many times. Committed messages never change, so an entry only grows stale in what it says about the queue's
- * bounds. Bounded for the node; the oldest entries are evicted. Thread-safe.
+ * bounds, and delays a reset, or a lock taken through another node, by up to 2 s. Bounded for the node; the oldest entries are evicted. Thread-safe.
  */
 final class ReadAhead {
     private static final long MAX_BYTES =
@@ -20,7 +20,8 @@ final class ReadAhead {
     private long bytes;
 
     /** The pull that will continue where the last one ended. */
-    record Key(ClientConnection connection, String group, long topicUid, int partition, String filter, long offset) {
+    record Key(
+            ClientConnection connection, String group, long topicUid, int partition, PullFilter filter, long offset) {
         Key at(long other) {
             return new Key(connection, group, topicUid, partition, filter, other);
         }
@@ -42,6 +43,15 @@ final class ReadAhead {
         }
         bytes -= entry.bytes();
         return isExpired(entry) ? null : entry;
+    }
+
+    /** After a client has locked queues, the group's other clients must ask the partitions again. */
+    synchronized void forgetOthers(String group, ClientConnection locker) {
+        entries.keySet().stream()
+                .filter(key -> key.group().equals(group)
+                        && !key.connection().clientId().equals(locker.clientId()))
+                .toList()
+                .forEach(this::take);
     }
 
     synchronized void evict() {

@@ -8,14 +8,25 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * @param malformed connections closed because of an unreadable frame
  * @param omittedProperties properties of native messages that RocketMQ's format cannot carry
+ * @param subscriptionConflicts times that the members of a group began to differ in their subscriptions to a topic
+ * @param conflictSkipped messages that a pull skipped although another member of its group wanted them
  */
 public record GatewayCounters(
         AtomicInteger connections,
         LongAdder requests,
         LongAdder refused,
         LongAdder malformed,
-        LongAdder omittedProperties) {
+        LongAdder omittedProperties,
+        LongAdder subscriptionConflicts,
+        LongAdder conflictSkipped) {
     public GatewayCounters() {
-        this(new AtomicInteger(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+        this(
+                new AtomicInteger(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder());
     }
 }

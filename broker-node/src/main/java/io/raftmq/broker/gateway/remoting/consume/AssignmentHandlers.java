@@ -1,0 +1,100 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.Routes;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.meta.model.Topic;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** What a consumer asks before it pulls: whether its filter is valid and, if it leaves that to the broker, which queues it has. */
+final class AssignmentHandlers {
+    private static final int CHECK_CLIENT_CONFIG = 46;
+    private static final int QUERY_ASSIGNMENT = 400;
+
+    /** SET_MESSAGE_REQUEST_MODE; pop, acknowledge, peek, change invisible time, notification, polling info; batch acknowledge. */
+    private static final List<Integer> POP =
+            List.of(401, 200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_151);
+
+    private AssignmentHandlers() {}
+
+    static void register(CommandTable table, GatewayContext context) {
+        table.register(CHECK_CLIENT_CONFIG, AssignmentHandlers::checkSubscription);
+        table.register(QUERY_ASSIGNMENT, exchange -> assignment(context, exchange));
+        POP.forEach(code -> table.register(code, exchange -> {
+            throw new RefusedException(
+                    ResponseCode.NOT_SUPPORTED,
+                    "RaftMQ does not support POP consumption: RocketMQ consumers pull. For load balancing by message, use a shared group of the native client");
+        }));
+    }
+
+    private static CompletableFuture<Command> checkSubscription(Exchange exchange) {
+        JsonNode body = JsonBody.read(exchange.request());
+        GroupAccess.require(exchange, Heartbeats.name(body, "group"));
+        Selector.of(Heartbeats.subscription(body.path("subscriptionData")));
+        return CompletableFuture.completedFuture(exchange.request().success());
+    }
+
+    private static CompletableFuture<Command> assignment(GatewayContext context, Exchange exchange) {
+        JsonNode request = JsonBody.read(exchange.request());
+        String topic = Heartbeats.name(request, "topic");
+        String group = Heartbeats.name(request, "consumerGroup");
+        String client = Heartbeats.name(request, "clientId");
+        List<String> members = MembershipHandlers.memberIds(context, exchange, group);
+        List<String> sharing = request.path("messageModel").asText().equals("BROADCASTING") ? List.of(client) : members;
+        return queues(context, exchange, group, topic).thenApply(count -> {
+            ObjectNode body = JsonBody.object();
+            ArrayNode assignments = body.putArray("messageQueueAssignments");
+            share(request.path("strategyName").asText("AVG"), count, sharing.indexOf(client), sharing.size())
+                    .forEach(queue -> assignments
+                            .addObject()
+                            .put("mode", "PULL")
+                            .putObject("messageQueue")
+                            .put("brokerName", Routes.BROKER)
+                            .put("queueId", queue)
+                            .put("topic", topic));
+            return exchange.request().success().withBody(JsonBody.write(body));
+        });
+    }
+
+    private static CompletableFuture<Integer> queues(
+            GatewayContext context, Exchange exchange, String group, String topic) {
+        if (GroupAccess.isPopRetryTopic(group, topic)) {
+            return CompletableFuture.completedFuture(0);
+        }
+        exchange.requireReceive(TopicNames.toNative(topic));
+        return TopicNames.isImplicit(topic)
+                ? CompletableFuture.completedFuture(
+                        exchange.image().topic(topic).map(Topic::partitions).orElse(1))
+                : context.topics().require(exchange, topic).thenApply(Topic::partitions);
+    }
+
+    /**
+     * The same queues as the client's strategy of that name takes, so that a group may have members of both kinds.
+     *
+     * @param index the client's among the sorted members; -1 if it is none of them
+     */
+    static IntStream share(String strategy, int queues, int index, int members) {
+        int count = index < 0 ? 0 : queues / members + (index < queues % members ? 1 : 0);
+        return switch (strategy) {
+            case "AVG" ->
+                IntStream.range(0, count).map(i -> index * (queues / members) + Math.min(index, queues % members) + i);
+            case "AVG_BY_CIRCLE" -> IntStream.range(0, count).map(i -> index + i * members);
+            default ->
+                throw new RefusedException(
+                        ResponseCode.INVALID_PARAMETER,
+                        "the broker assigns queues by AVG or AVG_BY_CIRCLE, not by " + RefusedException.quote(strategy)
+                                + "; set clientRebalance to true");
+        };
+    }
+}

@@ -1,0 +1,128 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** The committed offsets of consumer groups. */
+final class CommitHandlers {
+    private static final int QUERY_CONSUMER_OFFSET = 14;
+    private static final int UPDATE_CONSUMER_OFFSET = 15;
+    private static final int CLIENT_TIMEOUT_MS = 5_000;
+    private static final long YOUNG_BYTES = 1L << 30;
+
+    /** Longer than a client waits for a query: old clients take any error response for "no offset", and skip to the end. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final GatewayContext context;
+    private final QueueCalls queues;
+    private final GroupReporter reporter;
+    private final Rebalances rebalances;
+
+    CommitHandlers(GatewayContext context, QueueCalls queues, GroupReporter reporter, Rebalances rebalances) {
+        this.context = context;
+        this.queues = queues;
+        this.reporter = reporter;
+        this.rebalances = rebalances;
+    }
+
+    void register(CommandTable table) {
+        table.register(
+                QUERY_CONSUMER_OFFSET, exchange -> ofGroup(exchange, (group, topic) -> query(exchange, group, topic)));
+        table.register(
+                UPDATE_CONSUMER_OFFSET,
+                exchange -> ofGroup(exchange, (group, topic) -> commit(exchange, group, topic)));
+    }
+
+    private CompletableFuture<Command> ofGroup(
+            Exchange exchange, BiFunction<String, Topic, CompletableFuture<Long>> offset) {
+        String group = GroupAccess.require(exchange, exchange.request().text("consumerGroup"));
+        return OffsetHandlers.respond(context, exchange, "offset", 0, topic -> offset.apply(group, topic));
+    }
+
+    private CompletableFuture<Long> query(Exchange exchange, String group, Topic topic) {
+        int partition = exchange.request().integer("queueId");
+        ClassicQueueRequest request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition)
+                .build();
+        return rebalances
+                .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request, TIMEOUT))
+                .thenApply(queue -> {
+                    if (queue.getOffset() >= 0) {
+                        return queue.getOffset();
+                    }
+                    if (startsAtBeginning(exchange, group, topic, partition, queue)) {
+                        return queue.getLogStartOffset();
+                    }
+                    throw new RefusedException(ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
+                });
+    }
+
+    /**
+     * Whether a group without an offset reads the whole queue even if it asks for the end. RocketMQ does that for young queues,
+     * and applications rely on it to get the first messages of a new topic.
+     */
+    private boolean startsAtBeginning(
+            Exchange exchange, String group, Topic topic, int partition, ClassicQueueResponse queue) {
+        if (exchange.request().text("setZeroIfNotFound", "").equals("false")) {
+            return false;
+        }
+        Member member = context.clients().member(group, exchange.connection().clientId());
+        if (member != null && topic.name().startsWith(TopicNames.RETRY_PREFIX)) {
+            return true;
+        }
+        if (member != null && member.consumer().getConsumeFrom().equals("CONSUME_FROM_TIMESTAMP")) {
+            return false;
+        }
+        // A push consumer would ask for the end next, and miss a message that arrives in between.
+        if (member != null
+                && GroupAccess.isPush(member)
+                && (queue.getEndOffset() == 0
+                        || exchange.image()
+                                .group(group)
+                                .filter(known -> known.awaited(topic, partition))
+                                .isPresent())) {
+            return true;
+        }
+        return queue.getEndOffset() > 0 && queue.getLogStartOffset() == 0 && queue.getRetainedBytes() < YOUNG_BYTES;
+    }
+
+    private CompletableFuture<Long> commit(Exchange exchange, String group, Topic topic) {
+        Command request = exchange.request();
+        String client = exchange.connection().clientId();
+        ClassicAction action = action(request, group, client);
+        ClassicQueueRequest commit = QueueCalls.request(action, group, topic, request.integer("queueId"))
+                .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
+                .setOffset(request.number("commitOffset"))
+                .build();
+        return queues.call(exchange, commit, TIMEOUT).thenApply(queue -> {
+            if (action != ClassicAction.CLASSIC_ADVANCE) {
+                reporter.committed(group, topic.name());
+            }
+            return queue.getOffset();
+        });
+    }
+
+    /** Tools wait for a response and consumers do not. A consumer that has just connected is taken to be like the other members. */
+    private ClassicAction action(Command request, String group, String client) {
+        Member member = context.clients().member(group, client);
+        if (member == null && !request.isOneWay()) {
+            return ClassicAction.CLASSIC_OVERWRITE;
+        }
+        boolean push = member != null
+                ? GroupAccess.isPush(member)
+                : context.clients().members(group).stream().anyMatch(GroupAccess::isPush);
+        return push ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
+    }
+}

@@ -1,0 +1,205 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicMembers;
+import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers groups with the metadata and reports their members, for tools and metrics. Every node knows all members, so only the
+ * serving gateway with the lowest id reports them. Consumers never wait for this, so a metadata failover does not affect them.
+ * Thread-safe; its state belongs to one event loop.
+ */
+final class GroupReporter {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupReporter.class);
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int COALESCE_MS = 20;
+    private static final int MAX_IN_FLIGHT = 64;
+    private static final int MAX_MEMBERS = 10_000;
+    private static final int MAX_TOPICS = 1_000;
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_%|-]{1,127}");
+    private static final Pattern NOT_ASCII = Pattern.compile("[^\\p{Graph} ]");
+
+    private final GatewayContext context;
+    private final Subscriptions subscriptions;
+    private final EventLoop loop;
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> adding = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean flushScheduled = new AtomicBoolean();
+
+    private final Set<String> due = new LinkedHashSet<>();
+    private final Set<String> inFlight = new HashSet<>();
+    private final Set<String> failed = new HashSet<>();
+    private final Set<String> warned = new HashSet<>();
+    private List<GatewayNodes.Gateway> gateways = List.of();
+    private long renewEveryNanos = TICK.toNanos();
+    private long renewedNanos = System.nanoTime();
+
+    GroupReporter(GatewayContext context, Subscriptions subscriptions) {
+        this.context = context;
+        this.subscriptions = subscriptions;
+        this.loop = context.node().loops().next();
+        context.every(TICK, loop, this::tick);
+    }
+
+    void membersChanged(String group) {
+        changed.add(group);
+        if (context.open().getAsBoolean() && flushScheduled.compareAndSet(false, true)) {
+            var unused = loop.schedule(this::flush, COALESCE_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Pull consumers need not subscribe, so a commit adds its topic to the group. After a failure the next commit tries again. */
+    void committed(String group, String topic) {
+        boolean known = context.node()
+                .api()
+                .image()
+                .group(group)
+                .filter(registered -> registered.subscriptions().containsKey(topic))
+                .isPresent();
+        List<String> key = List.of(group, topic);
+        if (!known && adding.size() < MAX_TOPICS && adding.add(key)) {
+            var unused = register(RegisterClassicGroupRequest.newBuilder()
+                            .setGroup(group)
+                            .addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic))
+                            .build())
+                    .whenComplete((response, thrown) -> adding.remove(key));
+        }
+    }
+
+    private void flush() {
+        flushScheduled.set(false);
+        for (String group : List.copyOf(changed)) {
+            changed.remove(group);
+            subscriptions.refresh(group);
+            due.add(group);
+        }
+        sendDue();
+    }
+
+    private void tick() {
+        // When a node has gone, the metadata leader or the reporter may be a new one.
+        List<GatewayNodes.Gateway> before = gateways;
+        gateways = context.nodes().all();
+        if (isReporter() && (!gateways.equals(before) || System.nanoTime() - renewedNanos >= renewEveryNanos)) {
+            renewedNanos = System.nanoTime();
+            Set<String> groups = context.clients().consumerGroups();
+            warned.retainAll(groups);
+            due.addAll(groups);
+        }
+        due.addAll(failed);
+        failed.clear();
+        sendDue();
+    }
+
+    private boolean isReporter() {
+        GatewayNodes nodes = context.nodes();
+        int self = nodes.self().nodeId();
+        return nodes.hasHeardFromAll()
+                && nodes.all().stream().noneMatch(gateway -> gateway.serving() && gateway.nodeId() < self);
+    }
+
+    private void sendDue() {
+        if (!isReporter()) {
+            due.clear();
+        }
+        for (Iterator<String> groups = due.iterator(); groups.hasNext() && inFlight.size() < MAX_IN_FLIGHT; ) {
+            String group = groups.next();
+            if (inFlight.add(group)) {
+                groups.remove();
+                var unused = register(report(group))
+                        .whenCompleteAsync((response, thrown) -> sent(group, response, thrown), loop);
+            }
+        }
+    }
+
+    private void sent(String group, @Nullable RegisterClassicGroupResponse response, @Nullable Throwable thrown) {
+        inFlight.remove(group);
+        if (response != null) {
+            renewEveryNanos = TimeUnit.MILLISECONDS.toNanos(response.getSessionMs()) / 3;
+        } else if (thrown != null && isRefusal(thrown)) {
+            if (warned.add(group)) {
+                LOG.warn(
+                        "group {} of RocketMQ clients is not registered: {}",
+                        RefusedException.quote(group),
+                        Futures.cause(thrown).getMessage());
+            }
+        } else if (failed.size() < MAX_MEMBERS) {
+            failed.add(group);
+        }
+        sendDue();
+    }
+
+    private static boolean isRefusal(Throwable thrown) {
+        ErrorCode code = Futures.code(thrown);
+        return code == ErrorCode.WRONG_GROUP_MODE
+                || code == ErrorCode.INVALID_NAME
+                || code == ErrorCode.INVALID_ARGUMENT;
+    }
+
+    private RegisterClassicGroupRequest report(String group) {
+        List<Member> members = context.clients().members(group);
+        SortedMap<String, String> filters = new TreeMap<>();
+        Subscriptions.newestFirst(members)
+                .flatMap(member -> member.consumer().getSubscriptionsList().stream())
+                .filter(subscription -> !GroupAccess.isPopRetryTopic(group, subscription.getTopic()))
+                .forEach(subscription -> {
+                    String topic = TopicNames.toNative(subscription.getTopic());
+                    if (filters.size() < MAX_TOPICS
+                            && !filters.containsKey(topic)
+                            && TOPIC.matcher(topic).matches()) {
+                        Selector.ifValid(subscription)
+                                .ifPresent(selector -> filters.put(topic, selector.nativeFilter()));
+                    }
+                });
+        RegisterClassicGroupRequest.Builder request = RegisterClassicGroupRequest.newBuilder()
+                .setGroup(group)
+                .setMembers(ClassicMembers.newBuilder()
+                        .addAllIds(members.stream()
+                                .limit(MAX_MEMBERS)
+                                .map(member -> NOT_ASCII.matcher(member.id()).replaceAll("?"))
+                                .toList())
+                        .setBroadcast(members.stream()
+                                .allMatch(member -> member.consumer().getBroadcast()))
+                        .setAllTopics(!filters.isEmpty() && members.stream().allMatch(GroupAccess::isPush))
+                        .addAllConflicts(subscriptions.describe(group)));
+        filters.forEach((topic, filter) -> request.addSubscriptions(
+                ClassicSubscription.newBuilder().setTopic(topic).setFilter(filter)));
+        return request.build();
+    }
+
+    private CompletableFuture<RegisterClassicGroupResponse> register(RegisterClassicGroupRequest request) {
+        return context.node()
+                .callAsNode(
+                        loop,
+                        Request.of(ApiKey.REGISTER_CLASSIC_GROUP, request, RegisterClassicGroupResponse.parser())
+                                .asRepeatable())
+                .thenApply(response -> response.header());
+    }
+}

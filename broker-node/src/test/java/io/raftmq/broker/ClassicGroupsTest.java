@@ -1,0 +1,223 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Quota;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.DeleteGroupRequest;
+import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.Subscription;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups of RocketMQ clients on three nodes, and what native clients see of them. */
+@Tag("cluster")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ClassicGroupsTest {
+    private static final String TOPIC = "orders";
+    private static final int MESSAGES = 5;
+
+    private static TestCluster cluster;
+    private static RaftMqClient client;
+    private static long uid;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(dir, 3, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
+        uid = cluster.createTopic(TOPIC, 1);
+        cluster.awaitPreferredLeader(uid);
+        for (int number = 0; number < MESSAGES; number++) {
+            cluster.produce(uid, number);
+        }
+        client = RaftMqClient.connect(
+                ClientOptions.builder("127.0.0.1:" + cluster.node(1).clientPort())
+                        .build());
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static ClassicMember member(int node, String id, String group) throws IOException {
+        return new ClassicMember(cluster.node(node), id, group, TOPIC).join();
+    }
+
+    private static String metrics(int node) throws IOException {
+        try (InputStream in = URI.create(
+                        "http://127.0.0.1:" + cluster.node(node).httpPort() + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static void awaitMembers(String group, String... ids) throws Exception {
+        Nodes.await(
+                "the members of " + group,
+                () -> client.admin()
+                        .describeGroup(group)
+                        .filter(known -> known.members().equals(List.of(ids)))
+                        .isPresent());
+    }
+
+    @Test
+    @Order(1)
+    void nativeToolsDescribeResetCloneAndDeleteAGroup() throws Exception {
+        Admin admin = client.admin();
+        try (ClassicMember member = member(2, "a", "billing")) {
+            awaitMembers("billing", "a");
+            member.commitOneWay(3);
+            assertThat(member.committed()).isEqualTo(3);
+            assertThat(admin.listGroups()).contains("billing");
+            assertThat(admin.describeGroup("billing").orElseThrow().classic()).isTrue();
+            assertThat(admin.groupProgress("billing", TOPIC).get(0).lag()).isEqualTo(2);
+            Nodes.await(
+                    "the lag metric",
+                    () -> metrics(cluster.leaderOf(uid)).contains("raftmq_group_lag{group=\"billing\"} 2.0"));
+
+            admin.cloneGroup("billing", "twin");
+            try (ClassicMember twin = member(3, "b", "twin")) {
+                assertThat(twin.committed()).isEqualTo(3);
+                assertThat(twin.pull(3).code()).isZero();
+            }
+
+            member.beginPull(MESSAGES, 25_000);
+            admin.resetOffset("billing", TOPIC, StartFrom.earliest());
+            Command moved = member.response();
+            assertThat(moved.code()).isEqualTo(21);
+            assertThat(moved.number("nextBeginOffset")).isZero();
+            member.commitOneWay(MESSAGES);
+            assertThat(member.committed()).isZero();
+        }
+        awaitMembers("billing");
+        Nodes.await(
+                "the group is deleted",
+                () -> !cluster.ask(
+                                ApiKey.DELETE_GROUP,
+                                DeleteGroupRequest.newBuilder()
+                                        .setGroup("billing")
+                                        .build())
+                        .failed());
+        assertThat(admin.listGroups()).doesNotContain("billing");
+    }
+
+    @Test
+    @Order(2)
+    void theLastCommitOfALeavingMemberIsFoundThroughAnotherNode() throws Exception {
+        int follower = cluster.leaderOf(uid) % 3 + 1;
+        try (ClassicMember next = member(cluster.leaderOf(uid), "next", "leaving")) {
+            try (ClassicMember leaving = member(follower, "leaving", "leaving")) {
+                leaving.commitOneWay(4);
+                leaving.leave();
+            }
+            assertThat(next.committed()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    @Order(3)
+    void aGroupServesOneKindOfClient() throws Exception {
+        SubscribeRequest subscribe = SubscribeRequest.newBuilder()
+                .setGroup("native")
+                .setMember("m")
+                .addSubscriptions(Subscription.newBuilder().setTopic(TOPIC))
+                .build();
+        assertThat(cluster.askUntilDecided(ApiKey.SUBSCRIBE, subscribe).failed())
+                .isFalse();
+        try (ClassicMember intruder = member(cluster.metaLeader(), "a", "native");
+                ClassicMember member = member(1, "b", "classic")) {
+            assertThat(intruder.pull(0).remark()).contains("belongs to native");
+            awaitMembers("classic", "b");
+            assertThat(cluster.ask(
+                                    ApiKey.SUBSCRIBE,
+                                    subscribe.toBuilder().setGroup("classic").build())
+                            .failed())
+                    .isTrue();
+            assertThat(member.ask(200_050, Map.of(), "").remark()).contains("POP");
+        }
+    }
+
+    @Test
+    @Order(4)
+    void aGroupQuotaThrottlesPulls() throws Exception {
+        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "slow", 0, 0, 1, 0));
+        try (ClassicMember member = member(1, "a", "slow")) {
+            Nodes.await("a pull is throttled", () -> member.pull(0).code() == 19);
+        }
+    }
+
+    @Test
+    @Order(5)
+    void aRetryTopicCanBeLockedBeforeItExists() throws Exception {
+        try (ClassicMember retries = new ClassicMember(cluster.node(1), "a", "g", "%RETRY%g");
+                ClassicMember missing = new ClassicMember(cluster.node(1), "b", "g", "missing")) {
+            assertThat(retries.lock("raftmq")).isTrue();
+            assertThat(missing.lock("raftmq")).isFalse();
+        }
+    }
+
+    @Test
+    @Order(6)
+    void aMetadataFailoverCausesNoRebalance() throws Exception {
+        int leader = cluster.metaLeader();
+        try (ClassicMember member = member(leader % 3 + 1, "steady", "steady")) {
+            awaitMembers("steady", "steady");
+            Nodes.await("the notice of its own join", () -> member.notices() == 1);
+            cluster.stop(leader);
+            awaitMembers("steady", "steady");
+            assertThat(member.notices()).isEqualTo(1);
+        }
+        cluster.start(leader);
+    }
+
+    @Test
+    @Order(7)
+    void aLockSurvivesALeaderChangeAndFencesOthers() throws Exception {
+        cluster.awaitPreferredLeader(uid);
+        int leader = cluster.leaderOf(uid);
+        int second = leader % 3 + 1;
+        int third = second % 3 + 1;
+        try (ClassicMember owner = member(second, "owner", "ledger");
+                ClassicMember rival = member(third, "rival", "ledger")) {
+            assertThat(owner.lock("raftmq")).isTrue();
+            assertThat(rival.lock("raftmq-2")).isFalse();
+            cluster.stop(leader);
+
+            assertThat(rival.lock("raftmq")).isFalse();
+            assertThat(owner.lock("raftmq-2")).isTrue();
+            assertThat(rival.pull(0).remark()).contains("client owner holds the lock");
+            rival.commitOneWay(MESSAGES);
+            assertThat(rival.committed()).isZero();
+
+            owner.commitOneWay(2);
+            owner.unlockOneWay();
+            Nodes.await("the lock is released", () -> rival.lock("raftmq"));
+            assertThat(rival.committed()).isEqualTo(2);
+
+            cluster.stop(second);
+            assertThat(rival.tryLock().code())
+                    .as("without a quorum no renewal is granted or denied")
+                    .isEqualTo(14);
+        }
+    }
+}

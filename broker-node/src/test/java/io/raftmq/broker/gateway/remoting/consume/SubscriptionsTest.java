@@ -1,0 +1,127 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.broker.gateway.remoting.consume.PullFilter.Verdict;
+import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.GatewayClient;
+import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewaySubscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SubscriptionsTest {
+    private final List<Member> members = new ArrayList<>();
+    private final GatewayCounters counters = new GatewayCounters();
+    private long nanos;
+    private final Subscriptions subscriptions = new Subscriptions(group -> members, counters, () -> nanos);
+
+    private Member join(String id, String topic, String tags) {
+        Member member = new Member(
+                GatewayClient.newBuilder()
+                        .setId(id)
+                        .setChangedMs(members.size())
+                        .build(),
+                GatewayConsumer.newBuilder()
+                        .addSubscriptions(GatewaySubscription.newBuilder()
+                                .setTopic(topic)
+                                .setType("TAG")
+                                .setExpression(tags))
+                        .build());
+        members.add(member);
+        subscriptions.changed("g");
+        return member;
+    }
+
+    private Verdict verdict(Member puller, String tag) {
+        MessageRecord message = new MessageRecord(
+                0,
+                0,
+                new byte[0],
+                tag,
+                List.of(),
+                null,
+                null,
+                Map.of(),
+                0,
+                null,
+                MessageRecord.UNSET,
+                0,
+                0,
+                null,
+                0,
+                MessageRecord.UNSET);
+        return subscriptions.filter("g", "t", puller, null).verdict(message);
+    }
+
+    @Test
+    void theOrderOfTagsIsNoConflict() {
+        Member first = join("one", "t", "a || b");
+        join("two", "t", "b||a");
+        assertThat(subscriptions.describe("g")).isEmpty();
+        assertThat(subscriptions.filter("g", "t", first, null).nativeFilter()).isEqualTo("a || b");
+    }
+
+    @Test
+    void aConflictHoldsMessagesBackForTenMinutes() {
+        Member old = join("old", "t", "a");
+        join("new", "t", "a || b");
+        assertThat(subscriptions.filter("g", "t", old, null).nativeFilter()).isEmpty();
+        assertThat(verdict(old, "a")).isEqualTo(Verdict.DELIVER);
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
+        assertThat(verdict(old, "c")).isEqualTo(Verdict.SKIP);
+        assertThat(verdict(null, "a")).isEqualTo(Verdict.DELIVER);
+        assertThat(verdict(null, "b")).as("the puller may be the old member").isEqualTo(Verdict.STOP);
+
+        nanos += Subscriptions.HOLD.toNanos();
+        join("third", "t", "a");
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.LOSE);
+        assertThat(counters.subscriptionConflicts().sum()).isEqualTo(1);
+        assertThat(subscriptions.describe("g"))
+                .singleElement()
+                .asString()
+                .contains("'old' subscribes to 'a', but 'new' subscribes to 'a || b'");
+    }
+
+    @Test
+    void aLaterConflictHoldsMessagesBackAgain() {
+        Member old = join("old", "t", "a");
+        Member other = join("new", "t", "b");
+        subscriptions.refresh("g");
+        members.remove(other);
+        subscriptions.changed("g");
+        assertThat(subscriptions.describe("g")).isEmpty();
+
+        nanos += Subscriptions.HOLD.toNanos();
+        join("new", "t", "b");
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
+    }
+
+    @Test
+    void differentTopicsAreReported() {
+        Member first = join("one", "t", "a");
+        join("two", "u", "a");
+        assertThat(subscriptions.describe("g")).hasSize(2).allMatch(text -> text.contains("do not subscribe"));
+        assertThat(subscriptions.filter("g", "t", first, null).others()).isEmpty();
+    }
+
+    @Test
+    void anExpressionBeyondTheLimitIsRefused() {
+        assertThatThrownBy(() -> Selector.of("TAG", "a||".repeat(30_000))).hasMessageContaining("at most 65536");
+        assertThatThrownBy(() -> Selector.of("REGEX", "a")).hasMessageContaining("use TAG or SQL92");
+    }
+
+    @Test
+    void theBrokerDividesQueuesAsClientsDo() {
+        assertThat(AssignmentHandlers.share("AVG", 8, 1, 3)).containsExactly(3, 4, 5);
+        assertThat(AssignmentHandlers.share("AVG", 8, 2, 3)).containsExactly(6, 7);
+        assertThat(AssignmentHandlers.share("AVG", 2, 2, 3)).isEmpty();
+        assertThat(AssignmentHandlers.share("AVG", 2, -1, 3)).isEmpty();
+        assertThat(AssignmentHandlers.share("AVG_BY_CIRCLE", 8, 1, 3)).containsExactly(1, 4, 7);
+    }
+}
