@@ -30,6 +30,8 @@ enum FuzzTarget {
     PARTITION_ENTRIES("io.raftmq.broker.partition.EntryFuzz", 1_000_000),
     PARTITION_STATES("io.raftmq.broker.partition.StateFuzz", 500_000),
     FILTERS("io.raftmq.broker.filter.FilterFuzz", 1_500_000),
+    ROCKETMQ_FRAMES("io.raftmq.broker.gateway.remoting.codec.RemotingFrameFuzz", 1_000_000),
+    ROCKETMQ_MESSAGES("io.raftmq.broker.gateway.remoting.codec.RemotingMessageFuzz", 200_000),
     SETTINGS("io.raftmq.broker.config.ConfigFuzz", 20_000);
 
     private static final String JAZZERS_NAME = "fuzzerTestOneInput";

@@ -36,6 +36,22 @@ class UserCommandTest {
     });
 
     @Test
+    void aSigningSecretIsReadOrGeneratedAndCanBeRemoved(@TempDir Path dir) throws Exception {
+        users.add(new User("billing", false, User.Grants.NONE, true));
+        assertThat(cli.run("user", "alter", "billing", "--new-signing-secret")).as(cli.err()).isZero();
+        assertThat(cli.out()).contains("signing secret (shown only once): " + new String(changes.get(0).signingSecret()));
+
+        String file = Files.writeString(dir.resolve("secret"), "12345678\n").toString();
+        assertThat(cli.run("user", "alter", "billing", "--signing-secret-file", file, "--json")).isZero();
+        assertThat(changes.get(1).signingSecret()).containsExactly("12345678".toCharArray());
+        assertThat(cli.out() + changes.get(1)).contains("\"hasSigningSecret\":true").doesNotContain("12345678");
+
+        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret")).isZero();
+        assertThat(changes.get(2).signingSecret()).isEmpty();
+        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret", "--new-signing-secret")).isEqualTo(ExitCodes.USAGE);
+    }
+
+    @Test
     void aPasswordThatNobodyGaveIsMadeUpAndShownOnce() {
         assertThat(cli.run("user", "create", "billing", "--receive", "orders*,refunds", "--group", "billing*"))
                 .as(cli.err())

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.raftmq.meta.state.Refusals.refused;
 import static io.raftmq.meta.state.World.directory;
 import static io.raftmq.meta.state.World.registration;
@@ -68,6 +69,35 @@ class UserRulesTest {
 
     private List<UserInfo> all() {
         return ((ListUsersResponse) world.ask(ApiKey.LIST_USERS, ListUsersRequest.getDefaultInstance())).getUsersList();
+    }
+
+    @Test
+    void signingSecretsWaitForTheirFeatureLevel() {
+        assertThatThrownBy(() -> ask(request(UserAction.USER_CREATE, "billing").setSealedSecret(ByteString.copyFromUtf8("a"))))
+                .hasMessageContaining("signing secrets require feature level 3");
+        assertThat(all()).isEmpty();
+    }
+
+    @Test
+    void resealingDoesNotUndoAChangeOfTheSecret() {
+        world = new World(3);
+        world.form(3);
+        for (int id = 1; id <= 3; id++) {
+            RegisterNodeRequest.Builder request = registration(id, directory(id, 0), "").toBuilder();
+            request.getNodeBuilder().setMaxFeatureLevel(3);
+            world.ask(ApiKey.REGISTER_NODE, request.build());
+        }
+        ByteString first = ByteString.copyFromUtf8("first");
+        ByteString resealed = ByteString.copyFromUtf8("resealed");
+        AlterUserRequest.Builder reseal = request(UserAction.USER_ALTER, "billing").setSealedSecret(resealed).setReplacesSealedSecret(first);
+        ask(request(UserAction.USER_CREATE, "billing").setSealedSecret(first));
+        ask(reseal);
+        assertThat(world.image.users().get("billing").sealedSecret()).isEqualTo(resealed);
+
+        ask(request(UserAction.USER_ALTER, "billing").setRemoveSigningSecret(true));
+        assertThat(ask(reseal).getHasSigningSecret()).isFalse();
+        assertThatThrownBy(() -> ask(request(UserAction.USER_ALTER, "billing").setSigningSecret("not sealed")))
+                .hasMessageContaining("was not sealed");
     }
 
     @Test
