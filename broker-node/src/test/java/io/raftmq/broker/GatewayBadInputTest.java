@@ -1,43 +1,42 @@
 package io.raftmq.broker;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.io.ByteArrayOutputStream;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
-import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.client.User;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.client.User;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Bad requests and bad clients on the RocketMQ ports. {@code -Dfuzz.seed} and {@code -Dfuzz.requests} try other mutations. */
@@ -46,15 +45,46 @@ import org.slf4j.LoggerFactory;
 class GatewayBadInputTest {
     private static final int MAX_CONNECTIONS = 32;
     private static final List<String> ODD_VALUES = List.of(
-            "", " ", "-1", "0", "1", "2", "4", "12", "257", "513", "769", "16384", "2147483647", "-2147483648", "4611686018427387904",
-            "9223372036854775807", "-9223372036854775808", "1e9", "true", "null", "ü\n\0", "%RETRY%", "%DLQ%", "%RETRY%a/b", "%DLQ%odd",
-            "TBW102", "SQL92", "a ||", "@", "x".repeat(128), "x".repeat(300), "\1\2\1",
+            "",
+            " ",
+            "-1",
+            "0",
+            "1",
+            "2",
+            "4",
+            "12",
+            "257",
+            "513",
+            "769",
+            "16384",
+            "2147483647",
+            "-2147483648",
+            "4611686018427387904",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "1e9",
+            "true",
+            "null",
+            "ü\n\0",
+            "%RETRY%",
+            "%DLQ%",
+            "%RETRY%a/b",
+            "%DLQ%odd",
+            "TBW102",
+            "SQL92",
+            "a ||",
+            "@",
+            "x".repeat(128),
+            "x".repeat(300),
+            "\1\2\1",
             RemotingSamples.properties("DELAY", "x"),
             RemotingSamples.properties("TIMER_DELIVER_MS", "9223372036854775807"),
-            RemotingSamples.properties("TRAN_MSG", "true", "PGROUP", "x".repeat(300), "CHECK_IMMUNITY_TIME_IN_SECONDS", "-5"),
+            RemotingSamples.properties(
+                    "TRAN_MSG", "true", "PGROUP", "x".repeat(300), "CHECK_IMMUNITY_TIME_IN_SECONDS", "-5"),
             RemotingSamples.properties("TAGS", "t".repeat(300), "KEYS", "k".repeat(300), "UNIQ_KEY", "u".repeat(300)),
             RemotingSamples.properties("__SHARDINGKEY", "s".repeat(300), "raftmq.dedupe-key", "d".repeat(300)));
-    private static final List<String> ODD_JSON = List.of("null", "[]", "{}", "[null]", "[[]]", "-1", "1e99", "2147483648", "\"\"", "\"a/b\"", "\"%RETRY%\"", "true");
+    private static final List<String> ODD_JSON = List.of(
+            "null", "[]", "{}", "[null]", "[[]]", "-1", "1e99", "2147483648", "\"\"", "\"a/b\"", "\"%RETRY%\"", "true");
     private static final Pattern JSON_VALUE = Pattern.compile("(?<=\":)(\"[^\"]*\"|\\w+|\\[[^\\[\\]]*]|\\{[^{}]*})");
 
     private static final List<String> ERRORS = new CopyOnWriteArrayList<>();
@@ -74,10 +104,13 @@ class GatewayBadInputTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), Map.of(
-                "net.max-connections-per-address", "" + MAX_CONNECTIONS,
-                "net.max-request-memory", "32MiB",
-                "topic.auto-create", "false"));
+        gateway = new GuardedGateway(
+                dir,
+                List.of(GuardedGateway.KEY),
+                Map.of(
+                        "net.max-connections-per-address", "" + MAX_CONNECTIONS,
+                        "net.max-request-memory", "32MiB",
+                        "topic.auto-create", "false"));
         silent = gateway.probe(null);
         gateway.createUser("admin", true, User.Grants.NONE);
         admin = gateway.probe("admin");
@@ -89,7 +122,8 @@ class GatewayBadInputTest {
     @AfterEach
     void theNodeIsUnharmed() throws Exception {
         Nodes.await("request memory is released", () -> gateway.requestBytes() == 0);
-        assertThat(admin.ask(requests.of(105, "topic", "DefaultCluster")).code()).isZero();
+        assertThat(admin.ask(requests.of(105, "topic", "DefaultCluster")).code())
+                .isZero();
         List<String> errors = List.copyOf(ERRORS);
         ERRORS.clear();
         assertThat(errors).isEmpty();
@@ -112,12 +146,19 @@ class GatewayBadInputTest {
             RemotingRequests names = code == 207 || code == 215 || code == 216
                     ? gateway.populate(admin, "topic" + code, "group" + code, "host@one")
                     : requests;
-            int count = admin.ask(names.of(code)).code() == ResponseCode.NOT_SUPPORTED ? 2 : Integer.getInteger("fuzz.requests", 80);
-            for (Command response : admin.askAll(Stream.generate(() -> mutated(names.of(code), random)).limit(count).toList())) {
+            int count = admin.ask(names.of(code)).code() == ResponseCode.NOT_SUPPORTED
+                    ? 2
+                    : Integer.getInteger("fuzz.requests", 80);
+            for (Command response : admin.askAll(Stream.generate(() -> mutated(names.of(code), random))
+                    .limit(count)
+                    .toList())) {
                 String remark = Objects.toString(response.remark(), "");
                 boolean result = Set.of(0, 19, 20, 21).contains(response.code());
                 boolean looksStored = response.code() >= 10 && response.code() <= 12;
-                if (looksStored || (!result && remark.isBlank()) || remark.contains("internal error") || remark.length() > 2_000) {
+                if (looksStored
+                        || (!result && remark.isBlank())
+                        || remark.contains("internal error")
+                        || remark.length() > 2_000) {
                     bad.add(code + " -> " + response.code() + " " + remark);
                 }
             }
@@ -139,8 +180,10 @@ class GatewayBadInputTest {
             case 0 -> body = Arrays.copyOf(body, random.nextInt(body.length));
             case 1 -> body[random.nextInt(body.length)] = (byte) random.nextInt();
             case 2, 3, 4, 5 ->
-                body = JSON_VALUE.matcher(new String(body, UTF_8))
-                        .replaceAll(value -> random.nextInt(6) > 0 ? "$0" : ODD_JSON.get(random.nextInt(ODD_JSON.size())))
+                body = JSON_VALUE
+                        .matcher(new String(body, UTF_8))
+                        .replaceAll(
+                                value -> random.nextInt(6) > 0 ? "$0" : ODD_JSON.get(random.nextInt(ODD_JSON.size())))
                         .getBytes(UTF_8);
             default -> {}
         }
@@ -154,7 +197,8 @@ class GatewayBadInputTest {
         assertThat(oversized.code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         assertThat(oversized.remark()).contains("net.max-frame");
 
-        Command deep = admin.ask(requests.of(34).withBody("{\"a\":".repeat(100_000).getBytes(UTF_8)));
+        Command deep =
+                admin.ask(requests.of(34).withBody("{\"a\":".repeat(100_000).getBytes(UTF_8)));
         assertThat(deep.code()).isEqualTo(ResponseCode.INVALID_PARAMETER);
         assertThat(deep.remark()).contains("nested too deeply");
 
@@ -164,7 +208,8 @@ class GatewayBadInputTest {
         for (int i = 0; i < 4_096; i++) {
             endless.writeBytes(frame);
         }
-        Command inflating = admin.ask(requests.of(310, "sysFlag", "" + RemotingSamples.ZSTD).withBody(endless.toByteArray()));
+        Command inflating =
+                admin.ask(requests.of(310, "sysFlag", "" + RemotingSamples.ZSTD).withBody(endless.toByteArray()));
         assertThat(inflating.code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         assertThat(inflating.remark()).contains("exceeds the topic's limit");
     }
@@ -172,14 +217,21 @@ class GatewayBadInputTest {
     @Test
     void anUnreadableFrameClosesItsConnection() throws Exception {
         long malformed = gateway.node.rocketMq().counters().malformed().sum();
-        List<String> frames = List.of("474554202f20485454502f312e310d0a", "ffffffff00000000", "7fffffff00ffffff", "0000000400000000", "00000006000000027b22", "00000006010000020000");
+        List<String> frames = List.of(
+                "474554202f20485454502f312e310d0a",
+                "ffffffff00000000",
+                "7fffffff00ffffff",
+                "0000000400000000",
+                "00000006000000027b22",
+                "00000006010000020000");
         for (String frame : frames) {
             try (RemotingProbe probe = gateway.probe(null)) {
                 probe.write(HexFormat.of().parseHex(frame));
                 probe.awaitClose();
             }
         }
-        assertThat(gateway.node.rocketMq().counters().malformed().sum()).isGreaterThanOrEqualTo(malformed + frames.size());
+        assertThat(gateway.node.rocketMq().counters().malformed().sum())
+                .isGreaterThanOrEqualTo(malformed + frames.size());
     }
 
     @Test
@@ -225,7 +277,21 @@ class GatewayBadInputTest {
         try (RemotingProbe deaf = gateway.probe("admin")) {
             assertThat(deaf.ask(big.of(105)).code()).isZero();
             ByteArrayOutputStream pulls = new ByteArrayOutputStream();
-            Command pull = Command.request(11, Map.of("topic", "big", "consumerGroup", "readers", "queueId", "0", "queueOffset", "1", "maxMsgNums", "1", "sysFlag", "4"));
+            Command pull = Command.request(
+                    11,
+                    Map.of(
+                            "topic",
+                            "big",
+                            "consumerGroup",
+                            "readers",
+                            "queueId",
+                            "0",
+                            "queueOffset",
+                            "1",
+                            "maxMsgNums",
+                            "1",
+                            "sysFlag",
+                            "4"));
             for (int i = 0; i < 64; i++) {
                 pulls.writeBytes(deaf.frame(pull));
             }
@@ -252,7 +318,9 @@ class GatewayBadInputTest {
                 probe.close();
             }
         }
-        Nodes.await("the slots are free", () -> gateway.node.rocketMq().counters().connections().get() <= 2);
+        Nodes.await(
+                "the slots are free",
+                () -> gateway.node.rocketMq().counters().connections().get() <= 2);
     }
 
     /** Last, since the node allows ten seconds from the start of this class. */
@@ -260,6 +328,8 @@ class GatewayBadInputTest {
     @Order(Integer.MAX_VALUE)
     void aConnectionWithoutALoginIsClosed() throws Exception {
         silent.awaitClose();
-        Nodes.await("only the administrator is connected", () -> gateway.node.rocketMq().counters().connections().get() == 1);
+        Nodes.await(
+                "only the administrator is connected",
+                () -> gateway.node.rocketMq().counters().connections().get() == 1);
     }
 }

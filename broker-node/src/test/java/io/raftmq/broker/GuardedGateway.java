@@ -1,24 +1,24 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.ClientOptions;
-import io.raftmq.client.wire.scram.ClusterKey;
-import io.raftmq.meta.record.FeatureLevel;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.meta.model.MetadataImage;
-import java.nio.file.Path;
-import io.raftmq.client.RaftMqClient;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** One node that serves RocketMQ clients and requires authentication, with a native client that holds the cluster key. */
 final class GuardedGateway implements AutoCloseable {
@@ -40,12 +40,17 @@ final class GuardedGateway implements AutoCloseable {
                 "rocketmq.drain-time", "0s"));
         settings.putAll(more);
         node = Nodes.start(Nodes.config(1, dir.resolve("data"), settings));
-        Nodes.await("ready", () -> node.view().notReadyBecause().isEmpty() && image().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
+        Nodes.await(
+                "ready",
+                () -> node.view().notReadyBecause().isEmpty()
+                        && image().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
         root = connect(ClusterKey.USER, keys.get(0).toCharArray());
     }
 
     RaftMqClient connect(String user, char[] password) {
-        return RaftMqClient.connect(ClientOptions.builder("127.0.0.1:" + node.clientPort()).credentials(user, password).build());
+        return RaftMqClient.connect(ClientOptions.builder("127.0.0.1:" + node.clientPort())
+                .credentials(user, password)
+                .build());
     }
 
     Admin admin() {
@@ -58,13 +63,17 @@ final class GuardedGateway implements AutoCloseable {
 
     /** With the secret that a {@link RemotingProbe} signs with. */
     User createUser(String name, boolean administrator, User.Grants grants) {
-        return admin().createUser(new User(name, administrator, grants), PASSWORD, RemotingProbe.secretOf(name).toCharArray());
+        return admin().createUser(
+                        new User(name, administrator, grants),
+                        PASSWORD,
+                        RemotingProbe.secretOf(name).toCharArray());
     }
 
     /** Creates a topic with one message, and a group with one member on that connection. */
     RemotingRequests populate(RemotingProbe probe, String topic, String group, String client) throws Exception {
         admin().createTopic(topic, 1, TopicSettings.defaults());
-        RemotingRequests requests = new RemotingRequests(topic, group, client, image().topic(topic).orElseThrow().uid());
+        RemotingRequests requests = new RemotingRequests(
+                topic, group, client, image().topic(topic).orElseThrow().uid());
         Nodes.await("the topic has a leader", () -> probe.ask(requests.of(30)).code() == 0);
         for (int code : new int[] {310, 34, 15}) {
             var response = probe.ask(requests.of(code));

@@ -1,20 +1,20 @@
 package io.raftmq.broker;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
-import java.util.HashMap;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.broker.gateway.remoting.codec.RequestSigner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
+import io.raftmq.broker.gateway.remoting.codec.RequestSigner;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** A connection to a RocketMQ port on loopback, which sends whatever it is given. */
 final class RemotingProbe implements AutoCloseable {
@@ -28,7 +28,8 @@ final class RemotingProbe implements AutoCloseable {
 
     /** @param user signs all requests with {@link #secretOf} it; null for none */
     RemotingProbe(String address, String user) throws IOException {
-        this.socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+        this.socket = new Socket(
+                InetAddress.getLoopbackAddress(), Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
         this.user = user;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
@@ -71,7 +72,8 @@ final class RemotingProbe implements AutoCloseable {
     }
 
     byte[] frame(Command request) {
-        return CommandCodec.encode((user == null ? request : signed(request, user, secretOf(user))).numbered(opaque++, false));
+        return CommandCodec.encode(
+                (user == null ? request : signed(request, user, secretOf(user))).numbered(opaque++, false));
     }
 
     void write(byte[] bytes) throws IOException {

@@ -1,16 +1,16 @@
 package io.raftmq.broker;
 
-import java.util.Arrays;
-import java.util.Base64;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import io.raftmq.broker.gateway.remoting.codec.OffsetId;
-import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.OffsetId;
+import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** A plausible request for any code: it has the fields of all requests, and names this topic, group, client and message. */
 record RemotingRequests(String topic, String group, String client, long topicUid) {
@@ -33,8 +33,14 @@ record RemotingRequests(String topic, String group, String client, long topicUid
         put(fields, topic, "topic originTopic topicList");
         put(fields, group, "consumerGroup producerGroup group groupName");
         put(fields, client, "clientID clientId");
-        put(fields, "0", "queueId queueOffset commitOffset flag reconsumeTimes timestamp beginTimestamp tranStateTableOffset delayLevel");
-        put(fields, "1", "readQueueNums writeQueueNums defaultTopicQueueNums bornTimestamp suspendTimeoutMillis subVersion");
+        put(
+                fields,
+                "0",
+                "queueId queueOffset commitOffset flag reconsumeTimes timestamp beginTimestamp tranStateTableOffset delayLevel");
+        put(
+                fields,
+                "1",
+                "readQueueNums writeQueueNums defaultTopicQueueNums bornTimestamp suspendTimeoutMillis subVersion");
         put(fields, "8", "maxMsgNums maxNum commitOrRollback maxReconsumeTimes");
         put(fields, "" + first.pack(), "offset commitLogOffset");
         put(fields, "true", "isForce");
@@ -50,7 +56,10 @@ record RemotingRequests(String topic, String group, String client, long topicUid
         put(fields, "" + Long.MAX_VALUE, "endTimestamp");
         put(fields, code == 11 || code == 361 ? "5" : "0", "sysFlag");
         put(fields, first.messageId(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)), "msgId originMsgId");
-        put(fields, RemotingSamples.properties("KEYS", KEY, "UNIQ_KEY", "7F01", "REPLY_TO_CLIENT", client), "properties");
+        put(
+                fields,
+                RemotingSamples.properties("KEYS", KEY, "UNIQ_KEY", "7F01", "REPLY_TO_CLIENT", client),
+                "properties");
         String handle = "v1 " + topic + " raftmq 1 7F01 " + topicUid + " 0 0";
         put(fields, Base64.getUrlEncoder().encodeToString(handle.getBytes(UTF_8)), "recallHandle");
         if (code == 324 || code == 325) {
@@ -76,7 +85,10 @@ record RemotingRequests(String topic, String group, String client, long topicUid
                 "producerDataSet":[{"groupName":"GROUP"}],
                 "consumerDataSet":[{"groupName":"GROUP","consumeType":"CONSUME_PASSIVELY","messageModel":"CLUSTERING",
                 "subscriptionDataSet":[{"topic":"TOPIC","subString":"*","expressionType":"TAG"}]}]}
-                """.replace("CLIENT", client).replace("GROUP", group).replace("TOPIC", topic).getBytes(UTF_8);
+                """.replace("CLIENT", client)
+                        .replace("GROUP", group)
+                        .replace("TOPIC", topic)
+                        .getBytes(UTF_8);
         };
     }
 }

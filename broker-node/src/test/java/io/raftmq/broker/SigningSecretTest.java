@@ -1,27 +1,23 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.wire.scram.ClusterKey;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import io.raftmq.broker.access.SecretSeal;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
+import io.raftmq.broker.access.SecretSeal;
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.client.User;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.User;
+import io.raftmq.client.wire.scram.ClusterKey;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 class SigningSecretTest {
@@ -31,23 +27,35 @@ class SigningSecretTest {
 
     @Test
     void aSecretIsStoredSealedAndSurvivesAKeyRotation(@TempDir Path dir) throws Exception {
-        Map<String, String> settings = Map.of("raft.port", "" + Nodes.freePort(), "access", "accept", "log.segment.bytes", "16MiB");
+        Map<String, String> settings =
+                Map.of("raft.port", "" + Nodes.freePort(), "access", "accept", "log.segment.bytes", "16MiB");
         Object sealed;
         try (GuardedGateway gateway = new GuardedGateway(dir, List.of(OLD, NEW), settings)) {
-            assertThat(gateway.createUser("billing", false, User.Grants.NONE).hasSigningSecret()).isTrue();
-            assertThatThrownBy(() -> gateway.admin().createUser(new User("short", false, User.Grants.NONE), GuardedGateway.PASSWORD, "1234567".toCharArray()))
+            assertThat(gateway.createUser("billing", false, User.Grants.NONE).hasSigningSecret())
+                    .isTrue();
+            assertThatThrownBy(() -> gateway.admin()
+                            .createUser(
+                                    new User("short", false, User.Grants.NONE),
+                                    GuardedGateway.PASSWORD,
+                                    "1234567".toCharArray()))
                     .isInstanceOf(RaftMqException.class)
                     .hasMessageContaining("8 to 256 bytes");
             sealed = gateway.image().users().get("billing").sealedSecret();
         }
         try (GuardedGateway gateway = new GuardedGateway(dir, List.of(NEW, OLD), settings)) {
-            Nodes.await("the secret is resealed", () -> !gateway.image().users().get("billing").sealedSecret().equals(sealed));
+            Nodes.await(
+                    "the secret is resealed",
+                    () -> !gateway.image().users().get("billing").sealedSecret().equals(sealed));
         }
         try (GuardedGateway gateway = new GuardedGateway(dir, List.of(NEW), settings);
                 RemotingProbe probe = gateway.probe("billing")) {
             assertThat(probe.ask(ROUTE).code()).isZero();
-            assertThat(probe.askVerbatim(ROUTE).code()).as("access=accept needs no signature").isZero();
-            assertThat(probe.askVerbatim(RemotingProbe.signed(ROUTE, "billing", "a wrong secret")).code()).isEqualTo(16);
+            assertThat(probe.askVerbatim(ROUTE).code())
+                    .as("access=accept needs no signature")
+                    .isZero();
+            assertThat(probe.askVerbatim(RemotingProbe.signed(ROUTE, "billing", "a wrong secret"))
+                            .code())
+                    .isEqualTo(16);
         }
         StringBuilder stored = new StringBuilder();
         try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
@@ -69,6 +77,7 @@ class SigningSecretTest {
         assertThat(seal.seal("a", secret)).isEqualTo(sealed);
         assertThat(seal.open("a", sealed)).isEqualTo(secret);
         assertThat(seal.open("b", sealed)).isNull();
-        assertThat(new SecretSeal(new ClusterKey(List.of(NEW.toCharArray()))).open("a", sealed)).isNull();
+        assertThat(new SecretSeal(new ClusterKey(List.of(NEW.toCharArray()))).open("a", sealed))
+                .isNull();
     }
 }

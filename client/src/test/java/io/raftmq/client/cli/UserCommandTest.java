@@ -38,17 +38,26 @@ class UserCommandTest {
     @Test
     void aSigningSecretIsReadOrGeneratedAndCanBeRemoved(@TempDir Path dir) throws Exception {
         users.add(new User("billing", false, User.Grants.NONE, true));
-        assertThat(cli.run("user", "alter", "billing", "--new-signing-secret")).as(cli.err()).isZero();
-        assertThat(cli.out()).contains("signing secret (shown only once): " + new String(changes.get(0).signingSecret()));
+        assertThat(cli.run("user", "alter", "billing", "--new-signing-secret"))
+                .as(cli.err())
+                .isZero();
+        assertThat(cli.out())
+                .contains("signing secret (shown only once): "
+                        + new String(changes.get(0).signingSecret()));
 
         String file = Files.writeString(dir.resolve("secret"), "12345678\n").toString();
-        assertThat(cli.run("user", "alter", "billing", "--signing-secret-file", file, "--json")).isZero();
+        assertThat(cli.run("user", "alter", "billing", "--signing-secret-file", file, "--json"))
+                .isZero();
         assertThat(changes.get(1).signingSecret()).containsExactly("12345678".toCharArray());
-        assertThat(cli.out() + changes.get(1)).contains("\"hasSigningSecret\":true").doesNotContain("12345678");
+        assertThat(cli.out() + changes.get(1))
+                .contains("\"hasSigningSecret\":true")
+                .doesNotContain("12345678");
 
-        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret")).isZero();
+        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret"))
+                .isZero();
         assertThat(changes.get(2).signingSecret()).isEmpty();
-        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret", "--new-signing-secret")).isEqualTo(ExitCodes.USAGE);
+        assertThat(cli.run("user", "alter", "billing", "--remove-signing-secret", "--new-signing-secret"))
+                .isEqualTo(ExitCodes.USAGE);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.raftmq.meta.state;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.raftmq.meta.state.Refusals.refused;
 import static io.raftmq.meta.state.World.directory;
 import static io.raftmq.meta.state.World.registration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ApiKey;
@@ -73,7 +73,8 @@ class UserRulesTest {
 
     @Test
     void signingSecretsWaitForTheirFeatureLevel() {
-        assertThatThrownBy(() -> ask(request(UserAction.USER_CREATE, "billing").setSealedSecret(ByteString.copyFromUtf8("a"))))
+        assertThatThrownBy(() ->
+                        ask(request(UserAction.USER_CREATE, "billing").setSealedSecret(ByteString.copyFromUtf8("a"))))
                 .hasMessageContaining("signing secrets require feature level 3");
         assertThat(all()).isEmpty();
     }
@@ -89,7 +90,9 @@ class UserRulesTest {
         }
         ByteString first = ByteString.copyFromUtf8("first");
         ByteString resealed = ByteString.copyFromUtf8("resealed");
-        AlterUserRequest.Builder reseal = request(UserAction.USER_ALTER, "billing").setSealedSecret(resealed).setReplacesSealedSecret(first);
+        AlterUserRequest.Builder reseal = request(UserAction.USER_ALTER, "billing")
+                .setSealedSecret(resealed)
+                .setReplacesSealedSecret(first);
         ask(request(UserAction.USER_CREATE, "billing").setSealedSecret(first));
         ask(reseal);
         assertThat(world.image.users().get("billing").sealedSecret()).isEqualTo(resealed);

@@ -7,7 +7,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -29,6 +31,9 @@ public final class Broker implements AutoCloseable {
     private final Path dir;
     private final String status;
 
+    /** What the commands need to reach a cluster with access control or TLS. */
+    private final Map<String, String> environment = new HashMap<>();
+
     private Broker() {
         dir = null;
         status = "\"namesrv\":\"" + EXTERNAL + "\"";
@@ -49,6 +54,12 @@ public final class Broker implements AutoCloseable {
                 "log.segment.bytes=32MiB"));
         for (String setting : settings) {
             start.addAll(List.of("--set", setting));
+            String value = setting.substring(setting.indexOf('=') + 1);
+            if (setting.startsWith("access.key-file=")) {
+                environment.put("RAFTMQ_KEY_FILE", value);
+            } else if (setting.startsWith("client.tls.authority=")) {
+                environment.put("RAFTMQ_TLS_AUTHORITY", value);
+            }
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         cluster(start.toArray(String[]::new));
@@ -123,11 +134,12 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private static String run(String script, List<String> first, List<String> second) {
+    private String run(String script, List<String> first, List<String> second) {
         List<String> command = new ArrayList<>(List.of(DEPLOY.resolve(script).toString()));
         command.addAll(first);
         command.addAll(second);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         builder.environment().put("RAFTMQ_START_SECONDS", "240");
         builder.environment().putIfAbsent("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1");

@@ -54,6 +54,11 @@ final class EndTransactionHandler implements CommandHandler {
                 .build();
         return topic(exchange, id)
                 .thenCompose(topic -> {
+                    if (!exchange.maySee(topic.name())) { // The request may not have named it.
+                        throw new RefusedException(
+                                ResponseCode.NO_PERMISSION,
+                                "user " + exchange.userName() + " may not send to the topic of this half message");
+                    }
                     exchange.requireSend(topic.name());
                     // A send that repeated a dedupe key was answered with the offset of the earlier message.
                     return id.held()

@@ -1,15 +1,17 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
-import io.raftmq.client.wire.proto.GatewayClient;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.client.wire.proto.GatewayClient;
 import org.junit.jupiter.api.Test;
 
 class ClientClaimsTest {
     private static GatewayClient client(String user, long sinceMs) {
-        return GatewayClient.newBuilder().setId("id").setUser(user).setSinceMs(sinceMs).build();
+        return GatewayClient.newBuilder()
+                .setId("id")
+                .setUser(user)
+                .setSinceMs(sinceMs)
+                .build();
     }
 
     @Test

@@ -1,21 +1,24 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
-import java.util.stream.Collectors;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.client.wire.MessageRecord;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
+import io.raftmq.client.wire.MessageRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class MessageFieldsTest {
     private static final long NOW = 1_000_000;
 
     private static MessageRecord stored(Map<String, String> properties, boolean half) {
-        return MessageFields.toRecord(new SentMessage(9, "body".getBytes(UTF_8), properties), new MessageFields.Envelope(5, "127.0.0.1:1", 2, half), NOW);
+        return MessageFields.toRecord(
+                new SentMessage(9, "body".getBytes(UTF_8), properties),
+                new MessageFields.Envelope(5, "127.0.0.1:1", 2, half),
+                NOW);
     }
 
     private static long due(String name, String value) {
@@ -24,12 +27,21 @@ class MessageFieldsTest {
 
     @Test
     void rocketMqsPropertiesBecomeFieldsAndBack() {
-        Map<String, String> sent = Map.of("TAGS", "paid", "KEYS", "a b", "UNIQ_KEY", "7F", "__SHARDINGKEY", "k", "own", "1");
+        Map<String, String> sent =
+                Map.of("TAGS", "paid", "KEYS", "a b", "UNIQ_KEY", "7F", "__SHARDINGKEY", "k", "own", "1");
         MessageRecord record = stored(sent, false);
-        assertThat(List.of(record.tag(), record.keys(), record.uniqueId(), record.messageGroup(), record.properties(), record.flag(), record.reconsumeTimes()))
+        assertThat(List.of(
+                        record.tag(),
+                        record.keys(),
+                        record.uniqueId(),
+                        record.messageGroup(),
+                        record.properties(),
+                        record.flag(),
+                        record.reconsumeTimes()))
                 .isEqualTo(List.of("paid", List.of("a", "b"), "7F", "k", Map.of("own", "1"), 9, 2));
         assertThat(MessageFields.toProperties(record, 1, 0, 0)).isEqualTo(sent);
-        assertThat(stored(Map.of("WAIT", "true", "MAX_OFFSET", "3"), false).properties()).isEmpty();
+        assertThat(stored(Map.of("WAIT", "true", "MAX_OFFSET", "3"), false).properties())
+                .isEmpty();
     }
 
     @Test
@@ -37,7 +49,8 @@ class MessageFieldsTest {
         String seventeen = IntStream.range(0, 17).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
         assertThat(stored(Map.of("KEYS", seventeen), false).keys()).hasSize(16);
         for (String keys : List.of(seventeen, "a  a ", " ")) {
-            assertThat(MessageFields.toProperties(stored(Map.of("KEYS", keys), false), 1, 0, 0)).containsEntry("KEYS", keys);
+            assertThat(MessageFields.toProperties(stored(Map.of("KEYS", keys), false), 1, 0, 0))
+                    .containsEntry("KEYS", keys);
         }
     }
 
@@ -58,6 +71,6 @@ class MessageFieldsTest {
     @Test
     void aNativeMessageGetsAUniqueKeyFromItsPlace() {
         assertThat(MessageFields.toProperties(MessageRecord.ofBody(0, new byte[0]), 10, 2, 255))
-                .isEqualTo(Map.of("UNIQ_KEY", "000000000000000A00020000000000FF"));
+                .isEqualTo(Map.of("UNIQ_KEY", "000000008000000A00020000000000FF"));
     }
 }

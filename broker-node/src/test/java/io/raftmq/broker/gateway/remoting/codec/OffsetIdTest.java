@@ -1,11 +1,9 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.net.InetSocketAddress;
 import java.util.List;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import org.junit.jupiter.api.Test;
 
 class OffsetIdTest {
@@ -13,7 +11,10 @@ class OffsetIdTest {
 
     @Test
     void everyFieldSurvivesPackingIntoAPositiveNumber() {
-        for (OffsetId id : List.of(OffsetId.of(1, 0, 0, false), OffsetId.of(16_383, 0, 0, false), OffsetId.of(0, 16_383, 0, false),
+        for (OffsetId id : List.of(
+                OffsetId.of(1, 0, 0, false),
+                OffsetId.of(16_383, 0, 0, false),
+                OffsetId.of(0, 16_383, 0, false),
                 OffsetId.of(Long.MAX_VALUE, 16_383, Long.MAX_VALUE, true))) {
             assertThat(id.pack()).isPositive();
             assertThat(OffsetId.unpack(id.pack())).isEqualTo(id);
@@ -39,7 +40,8 @@ class OffsetIdTest {
     @Test
     void theMessageIdHasAddressPortAndOffset() {
         OffsetId id = OffsetId.of(1, 1, 255, false);
-        assertThat(id.messageId(new InetSocketAddress("127.0.0.1", 10_911))).isEqualTo("7F00000100002A9F00010004000000FF");
+        assertThat(id.messageId(new InetSocketAddress("127.0.0.1", 10_911)))
+                .isEqualTo("7F00000100002A9F00010004000000FF");
         assertThat(id.messageId(new InetSocketAddress("::1", 10_911))).hasSize(56);
     }
 }

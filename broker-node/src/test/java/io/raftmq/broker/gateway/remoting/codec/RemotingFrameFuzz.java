@@ -1,13 +1,14 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.util.List;
-import io.raftmq.client.wire.MalformedException;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.client.wire.MalformedException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Fuzzes RocketMQ's frames, both header forms and JSON bodies. What is accepted must survive being written and read again. */
 public final class RemotingFrameFuzz {
@@ -33,7 +34,10 @@ public final class RemotingFrameFuzz {
     public static void fuzzerTestOneInput(byte[] data) {
         Command command;
         try {
-            command = CommandCodec.decode(ByteBuffer.allocate(4 + data.length).putInt(data.length).put(data).array());
+            command = CommandCodec.decode(ByteBuffer.allocate(4 + data.length)
+                    .putInt(data.length)
+                    .put(data)
+                    .array());
         } catch (MalformedException refused) {
             return;
         }

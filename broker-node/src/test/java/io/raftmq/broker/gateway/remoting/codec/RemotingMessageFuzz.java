@@ -1,12 +1,13 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.nio.ByteBuffer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Fuzzes the bodies of RocketMQ's sends: compression, batches and properties. What is accepted can be delivered. */
 public final class RemotingMessageFuzz {
@@ -27,7 +28,8 @@ public final class RemotingMessageFuzz {
             byte[] batch = RemotingSamples.batch(properties, "one", "");
             for (byte form = 0; form < FLAGS.length; form++) {
                 byte[] body = form == 0 ? batch : RemotingSamples.compress(FLAGS[form], batch);
-                seeds.add(ByteBuffer.allocate(1 + body.length).put(form).put(body).array());
+                seeds.add(
+                        ByteBuffer.allocate(1 + body.length).put(form).put(body).array());
             }
         }
         return seeds;

@@ -1,13 +1,13 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.luben.zstd.Zstd;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.zip.DeflaterOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 
@@ -35,8 +35,15 @@ public final class RemotingSamples {
         for (int i = 0; i < bodies.length; i++) {
             byte[] body = bodies[i].getBytes(UTF_8);
             int size = 22 + body.length + text.length;
-            all.writeBytes(ByteBuffer.allocate(size).putInt(size).putLong(0).putInt(i).putInt(body.length).put(body)
-                    .putShort((short) text.length).put(text).array());
+            all.writeBytes(ByteBuffer.allocate(size)
+                    .putInt(size)
+                    .putLong(0)
+                    .putInt(i)
+                    .putInt(body.length)
+                    .put(body)
+                    .putShort((short) text.length)
+                    .put(text)
+                    .array());
         }
         return all.toByteArray();
     }

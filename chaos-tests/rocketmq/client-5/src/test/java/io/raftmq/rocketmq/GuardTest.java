@@ -1,0 +1,205 @@
+package io.raftmq.rocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.netty.NettyClientConfig;
+import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.SerializeType;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** RocketMQ's clients against a node that requires signatures and TLS. RaftMQ only: users and grants are its own. */
+@Tag("slow")
+class GuardTest {
+    private static final String SECRET = "geheim-schlüssel";
+    private static Broker broker;
+
+    private final Clients clients = new Clients(broker);
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        Path key = Files.writeString(dir.resolve("key"), "the-key-of-this-test-cluster-0123456789\n");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        writeCertificate(dir);
+        broker = Broker.start(
+                "guard",
+                1,
+                "access=require",
+                "access.key-file=" + key,
+                "client.tls=require",
+                "client.tls.certificate=" + dir.resolve("node.pem"),
+                "client.tls.key=" + dir.resolve("node.key"),
+                "client.tls.authority=" + dir.resolve("node.pem"));
+        String secret = Files.writeString(dir.resolve("secret"), SECRET + "\n").toString();
+        broker.raftmq("user", "create", "root", "--administrator", "--signing-secret-file", secret);
+        assertThat(broker.raftmq(
+                        "user",
+                        "create",
+                        "shop",
+                        "--send=shop*",
+                        "--receive=shop*",
+                        "--group=shop*",
+                        "--signing-secret-file",
+                        secret))
+                .contains("SIGNING SECRET", "yes")
+                .doesNotContain("geheim");
+    }
+
+    @AfterEach
+    void shutDownClients() {
+        clients.close();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (broker != null) {
+            broker.close();
+            assertThat(broker.logs()).doesNotContain("geheim", "internal error");
+        }
+    }
+
+    private static void writeCertificate(Path dir) throws Exception {
+        Path store = dir.resolve("node.p12");
+        List<String> keytool = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store.toString()));
+        keytool.addAll(
+                List.of("-genkeypair -alias node -keyalg EC -dname CN=node -ext san=ip:127.0.0.1 -storepass password"
+                        .split(" ")));
+        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        char[] password = "password".toCharArray();
+        KeyStore keys = KeyStore.getInstance(store.toFile(), password);
+        Files.writeString(
+                dir.resolve("node.pem"),
+                pem("CERTIFICATE", keys.getCertificate("node").getEncoded()));
+        Files.writeString(
+                dir.resolve("node.key"),
+                pem("PRIVATE KEY", keys.getKey("node", password).getEncoded()));
+    }
+
+    private static String pem(String label, byte[] der) {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + label
+                + "-----\n";
+    }
+
+    private static RPCHook hook(String user, String secret) {
+        return new AclClientRPCHook(new SessionCredentials(user, secret));
+    }
+
+    private DefaultMQProducer producer(RPCHook hook) throws Exception {
+        DefaultMQProducer producer =
+                clients.add(new DefaultMQProducer(Clients.name("producers"), hook), DefaultMQProducer::shutdown);
+        producer.setUseTLS(true);
+        producer.setSendMsgTimeout(30_000);
+        producer.start();
+        return producer;
+    }
+
+    private DefaultMQAdminExt admin(String user) throws Exception {
+        DefaultMQAdminExt admin =
+                clients.add(new DefaultMQAdminExt(hook(user, SECRET), 30_000), DefaultMQAdminExt::shutdown);
+        admin.setUseTLS(true);
+        admin.start();
+        return admin;
+    }
+
+    /** One request on a new connection to the name server port, as "CODE remark". */
+    private static String ask(boolean tls, RPCHook hook, int code, SerializeType form) throws Exception {
+        NettyClientConfig config = new NettyClientConfig();
+        config.setUseTLS(tls);
+        config.setConnectTimeoutMillis(30_000);
+        NettyRemotingClient client = new NettyRemotingClient(config);
+        if (hook != null) {
+            client.registerRPCHook(hook);
+        }
+        client.start();
+        try {
+            RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
+            request.addExtField("topic", "DefaultCluster");
+            request.setSerializeTypeCurrentRPC(form);
+            RemotingCommand response = client.invokeSync(broker.nameServers(), request, 30_000);
+            return response.getCode() + " " + response.getRemark();
+        } finally {
+            client.shutdown();
+        }
+    }
+
+    @Test
+    void aSignedClientSendsConsumesAndQueriesOverTls() throws Exception {
+        String topic = Clients.name("shop");
+        DefaultMQProducer producer = producer(hook("shop", SECRET));
+        byte[] large = new byte[1 << 20];
+        new Random(1).nextBytes(large);
+        producer.send(new Message(topic, large));
+        SendResult keyed = producer.send(new Message(topic, "größe", "key-1", new byte[] {1}));
+        producer.send(List.of(Clients.message(topic, "a", "one"), Clients.message(topic, "b", "two")));
+
+        DefaultMQPushConsumer consumer = clients.add(
+                new DefaultMQPushConsumer(
+                        Clients.name("shop"), hook("shop", SECRET), new AllocateMessageQueueAveragely()),
+                DefaultMQPushConsumer::shutdown);
+        consumer.setUseTLS(true);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(topic, "*");
+        List<MessageExt> received = Clients.collect(consumer);
+        Clients.await("all messages", () -> received.size() >= 4);
+        assertThat(received).extracting(MessageExt::getBody).contains(large);
+
+        DefaultMQAdminExt admin = admin("shop");
+        assertThat(admin.queryMessage(topic, "key-1", 8, 0, Long.MAX_VALUE).getMessageList())
+                .hasSize(1);
+        assertThat(admin.viewMessage(topic, keyed.getMsgId()).getTags()).isEqualTo("größe");
+    }
+
+    @Test
+    void aUserIsRefusedWhatItWasNotGranted() throws Exception {
+        String topic = Clients.name("payroll");
+        producer(hook("root", SECRET)).send(Clients.message(topic, "a", "salary"));
+        assertThatThrownBy(() -> producer(hook("shop", SECRET)).send(Clients.message(topic, "a", "raise")))
+                .hasStackTraceContaining("CODE: 16")
+                .hasStackTraceContaining("user shop may not send to topic");
+        assertThat(admin("root").fetchAllTopicList().getTopicList()).contains(topic);
+        assertThat(admin("shop").fetchAllTopicList().getTopicList()).doesNotContain(topic);
+    }
+
+    @Test
+    void refusalsSayWhatIsMissing() throws Exception {
+        RPCHook withToken = new AclClientRPCHook(new SessionCredentials("shop", SECRET, "a token"));
+        assertThat(ask(true, withToken, 105, SerializeType.ROCKETMQ)).startsWith("0 ");
+        assertThat(ask(true, withToken, 9_999, SerializeType.JSON)).startsWith("3 ");
+        assertThat(ask(true, null, 105, SerializeType.JSON)).startsWith("16 this cluster requires signed requests");
+        assertThat(ask(true, hook("shop", "a wrong secret"), 105, SerializeType.JSON))
+                .startsWith("16 wrong access key or signature");
+        assertThat(ask(false, withToken, 105, SerializeType.JSON)).startsWith("16 this node accepts only TLS");
+        Clients.await(
+                "both are logged",
+                () -> broker.logs().contains("accepts only TLS")
+                        && broker.logs().contains("login as shop"));
+    }
+}
