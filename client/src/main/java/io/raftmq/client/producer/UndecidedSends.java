@@ -49,6 +49,8 @@ final class UndecidedSends {
     private final Set<Batch> waiting = new LinkedHashSet<>();
     /** The waiting send of each message group that nothing has overtaken. */
     private final Map<String, Batch> lastOfGroup = new HashMap<>();
+    /** For a waiting send of a message group: the remainder of its batch, which may hold earlier messages of that group. */
+    private final Map<Batch, Batch> behind = new HashMap<>();
     /** What the current round has yet to try. */
     private final Deque<Batch> round = new ArrayDeque<>();
 
@@ -129,20 +131,25 @@ final class UndecidedSends {
                 overtaken.add(sends.get(slot));
             }
         }
+        Batch remainder = others.isEmpty() ? null : parts.get(undecided.size());
         parts.subList(0, undecided.size())
-                .forEach(part -> add(part, overtaken.contains(part.sends().get(0))));
+                .forEach(part -> add(part, overtaken.contains(part.sends().get(0)), remainder));
     }
 
-    private void add(Batch batch, boolean overtaken) {
+    private void add(Batch batch, boolean overtaken, @Nullable Batch remainder) {
         batch.failed(refusal());
-        if (overtaken) {
+        String group = groupOf(batch);
+        // A send of the group that already waits is a later one: it was taken from this batch before.
+        if (overtaken || lastOfGroup.containsKey(group)) {
             giveUp(batch);
             return;
         }
         waiting.add(batch);
-        String group = groupOf(batch);
         if (group != null) {
             lastOfGroup.put(group, batch);
+            if (remainder != null) {
+                behind.put(batch, remainder);
+            }
         }
         if (!retrying) {
             retrying = true;
@@ -160,7 +167,8 @@ final class UndecidedSends {
 
     private synchronized void retryNext() {
         if (round.isEmpty()) {
-            round.addAll(waiting);
+            behind.values().removeIf(Batch::isEnded);
+            waiting.stream().filter(batch -> !behind.containsKey(batch)).forEach(round::add);
         }
         while (!round.isEmpty() && !waiting.contains(round.element())) {
             round.remove();
@@ -257,6 +265,7 @@ final class UndecidedSends {
 
     private void remove(Batch batch) {
         waiting.remove(batch);
+        behind.remove(batch);
         lastOfGroup.remove(groupOf(batch), batch);
     }
 

@@ -138,6 +138,9 @@ public final class FakeBroker {
                 var unused = ctx.close();
             } else if (fault instanceof Fault.Refuse refuse) {
                 fail(ctx, frame, refuse.failure());
+            } else if (fault instanceof Fault.Respond respond) {
+                var unused = ctx.writeAndFlush(
+                        OutboundFrame.response(frame.apiId(), frame.correlationId(), respond.header(), null));
             } else if (fault instanceof Fault.Hold hold) {
                 frame.retain();
                 var unused = hold.until()

@@ -1,5 +1,6 @@
 package io.raftmq.client.fake;
 
+import com.google.protobuf.MessageLite;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.LeaderHint;
@@ -18,6 +19,9 @@ public sealed interface Fault {
 
     /** The request has no effect and is answered with a failure. */
     record Refuse(Failure failure) implements Fault {}
+
+    /** The request has no effect and is answered with this header. */
+    record Respond(MessageLite header) implements Fault {}
 
     /** The request takes effect and is answered with a failure that does not know. */
     record DoAndFail(Failure failure) implements Fault {}
