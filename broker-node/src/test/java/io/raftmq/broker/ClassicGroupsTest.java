@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
@@ -44,12 +46,14 @@ class ClassicGroupsTest {
         cluster = new TestCluster(dir, 3, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
         uid = cluster.createTopic(TOPIC, 1);
         cluster.awaitPreferredLeader(uid);
-        for (int number = 0; number < MESSAGES; number++) {
-            cluster.produce(uid, number);
-        }
         client = RaftMqClient.connect(
                 ClientOptions.builder("127.0.0.1:" + cluster.node(1).clientPort())
                         .build());
+        try (Producer producer = client.producer()) {
+            for (int number = 0; number < MESSAGES; number++) {
+                producer.send(Message.of(TOPIC, new byte[number + 1]));
+            }
+        }
     }
 
     @AfterAll
@@ -173,6 +177,33 @@ class ClassicGroupsTest {
                 ClassicMember missing = new ClassicMember(cluster.node(1), "b", "g", "missing")) {
             assertThat(retries.lock("raftmq")).isTrue();
             assertThat(missing.lock("raftmq")).isFalse();
+        }
+    }
+
+    @Test
+    @Order(5)
+    void startPositionsFollowTheRequestsOptions() throws Exception {
+        try (ClassicMember member = member(1, "a", "starting")) {
+            assertThat(member.committed()).as("a young queue").isZero();
+            assertThat(member.ask(14, Map.of("setZeroIfNotFound", "false"), "").code())
+                    .isEqualTo(22);
+            String future = "" + Long.MAX_VALUE;
+            assertThat(member.ask(29, Map.of("timestamp", future, "boundaryType", "LOWER"), "")
+                            .number("offset"))
+                    .isEqualTo(MESSAGES);
+            assertThat(member.ask(29, Map.of("timestamp", future, "boundaryType", "UPPER"), "")
+                            .number("offset"))
+                    .isEqualTo(MESSAGES - 1);
+        }
+    }
+
+    @Test
+    @Order(5)
+    void membersAreToldWhenTheirTopicIsCreated() throws Exception {
+        try (ClassicMember member = new ClassicMember(cluster.node(1), "early", "early", "later").join()) {
+            Nodes.await("the notice of its own join", () -> member.notices() == 1);
+            cluster.createTopic("later", 1);
+            Nodes.await("two more notices", () -> member.notices() >= 3);
         }
     }
 

@@ -30,6 +30,14 @@ final class RocketMqMetrics {
                 "omitted.properties",
                 "Message properties not delivered because RocketMQ's format cannot carry them",
                 read(GatewayCounters::omittedProperties));
+        counts.add(
+                "subscription.conflicts",
+                "Times that the members of a RocketMQ group began to differ in their subscriptions; every node counts each",
+                read(GatewayCounters::subscriptionConflicts));
+        counts.add(
+                "conflict.skipped.messages",
+                "Messages that a member of a RocketMQ group skipped although another member subscribes to them",
+                read(GatewayCounters::conflictSkipped));
     }
 
     private static ToDoubleFunction<NodeView> read(Function<GatewayCounters, Number> counter) {
