@@ -15,6 +15,9 @@
   <modules>
     <module>client-5</module>
     <module>client-4</module>
+    <module>spring-parent</module>
+    <module>spring</module>
+    <module>spring-stream</module>
   </modules>
 
   <properties>
@@ -87,6 +90,21 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- The Spring modules have Spring Boot's parent, so their formatting is checked from here. -->
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>${spotless.version}</version>
+        <configuration>
+          <java>
+            <includes combine.children="append">
+              <include>spring*/src/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 
   <!-- These profiles also run the tests tagged "slow". -->
