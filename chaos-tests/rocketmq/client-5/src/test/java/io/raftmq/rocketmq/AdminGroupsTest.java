@@ -27,6 +27,7 @@ import org.apache.rocketmq.tools.command.offset.SkipAccumulationSubCommand;
 import org.apache.rocketmq.tools.command.stats.StatsAllSubCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -53,8 +54,15 @@ class AdminGroupsTest {
         assertThat(run(new GetConsumerConfigSubCommand(), "-g " + f.group))
                 .contains("groupName = " + f.group, "retryMaxTimes = 5");
 
-        assertThat(run(new DeleteSubscriptionGroupCommand(), inCluster))
-                .contains("delete topic [%DLQ%" + f.group + "] from NameServer success");
+        String deadLetters = "%DLQ%" + f.group;
+        f.admin.createAndUpdateTopicConfig(
+                f.master(), new org.apache.rocketmq.common.TopicConfig(deadLetters, 1, 1, 6));
+        await(
+                "the dead-letter topic",
+                () -> f.admin.fetchAllTopicList().getTopicList().contains(deadLetters));
+
+        assertThat(run(new DeleteSubscriptionGroupCommand(), inCluster)).contains("success");
+        assertThat(f.admin.fetchAllTopicList().getTopicList()).doesNotContain(deadLetters, "%RETRY%" + f.group);
         assertThat(f.admin.getAllSubscriptionGroup(f.master(), 30_000).getSubscriptionGroupTable())
                 .doesNotContainKey(f.group);
     }
@@ -144,6 +152,27 @@ class AdminGroupsTest {
 
         assertThat(run(new ResetOffsetByTimeCommand(), "-g " + f.group + " -t " + f.topic + " -s 1"))
                 .contains(f.broker + " 0 0", f.broker + " 1 0");
+
+        await("the repeats", () -> received.size() >= 4);
+        assertThat(bodies(received)).containsExactlyInAnyOrder("m0", "m0", "m1", "m1");
+    }
+
+    @Test
+    @Tag("slow") // the client pauses for 10 s
+    void aBroadcastingConsumerIsToldOfAReset() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "RocketMQ 5 resets only the offsets that it stores");
+        f.send("m", 2);
+        DefaultMQPushConsumer consumer = f.consumer();
+        // The enum is in another package in each version.
+        Class<?> model = consumer.getMessageModel().getDeclaringClass();
+        DefaultMQPushConsumer.class
+                .getMethod("setMessageModel", model)
+                .invoke(consumer, model.getField("BROADCASTING").get(null));
+        List<MessageExt> received = Clients.collect(consumer);
+        await("the messages", () -> received.size() >= 2);
+        runUntil("BROADCASTING", ConsumerConnectionSubCommand::new, "-g " + f.group);
+
+        run(new ResetOffsetByTimeCommand(), "-g " + f.group + " -t " + f.topic + " -s 1");
 
         await("the repeats", () -> received.size() >= 4);
         assertThat(bodies(received)).containsExactlyInAnyOrder("m0", "m0", "m1", "m1");

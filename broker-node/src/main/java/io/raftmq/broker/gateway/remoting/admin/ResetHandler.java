@@ -63,7 +63,9 @@ final class ResetHandler implements CommandHandler {
             if (known == null && !catalog.groups(exchange).contains(group)) {
                 throw GroupConfigHandlers.missing(group);
             }
-            boolean inClients = known != null && known.classic() && known.mode() == GroupMode.BROADCAST;
+            boolean inClients = (known != null && known.classic() && known.mode() == GroupMode.BROADCAST)
+                    || context.clients().members(group).stream()
+                            .anyMatch(member -> member.consumer().getBroadcast());
             List<Integer> partitions =
                     queue < 0 ? IntStream.range(0, topic.partitions()).boxed().toList() : List.of(queue);
             return FanOut.each(
