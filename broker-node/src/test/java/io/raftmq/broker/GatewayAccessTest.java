@@ -49,7 +49,7 @@ class GatewayAccessTest {
         gateway.createUser("admin", true, User.Grants.NONE);
         gateway.createUser("nobody", false, User.Grants.NONE);
         gateway.createUser("owner", false, new User.Grants(List.of("payroll"), List.of("payroll"), List.of("clerks")));
-        owner = gateway.probe("owner");
+        owner = gateway.loggedIn("owner");
         existing = gateway.populate(owner, "payroll", "clerks", "host@desk");
     }
 
@@ -84,8 +84,7 @@ class GatewayAccessTest {
     @Test
     void everyRequestNeedsAValidSignature() throws Exception {
         List<Object> before = state();
-        try (RemotingProbe loggedIn = gateway.probe("admin")) {
-            assertThat(loggedIn.ask(existing.of(105)).code()).isZero();
+        try (RemotingProbe loggedIn = gateway.loggedIn("admin")) {
             for (int code : allCodes()) {
                 Command request = existing.of(code);
                 Command tampered = RemotingProbe.signed(request, "admin", RemotingProbe.secretOf("admin"))
@@ -117,7 +116,7 @@ class GatewayAccessTest {
         RemotingRequests missing = new RemotingRequests("nothing", "nobodys", "host@none", existing.topicUid());
         SoftAssertions softly = new SoftAssertions();
         try (RemotingProbe nobody = gateway.probe("nobody");
-                RemotingProbe admin = gateway.probe("admin")) {
+                RemotingProbe admin = gateway.loggedIn("admin")) {
             for (int code : allCodes()) {
                 Command response = nobody.ask(existing.of(code));
                 if (GUARDED.contains(code)) {
@@ -177,11 +176,9 @@ class GatewayAccessTest {
         List<Object> before = state();
         try (RemotingProbe colleague = gateway.probe("colleague")) {
             for (int code : List.of(34, 35, 41, 42)) {
-                if (gateway.codes().contains(code)) {
-                    assertThat(text(colleague.ask(existing.of(code))))
-                            .as("code %d", code)
-                            .startsWith("16 client id 'host@desk' is in use");
-                }
+                assertThat(text(colleague.ask(existing.of(code))))
+                        .as("code %d", code)
+                        .startsWith("16 client id 'host@desk' is in use");
             }
         }
         assertThat(state()).isEqualTo(before);
@@ -209,6 +206,20 @@ class GatewayAccessTest {
                     .contains("%RETRY%nightly", "%DEAD%nightly")
                     .doesNotContain("payroll");
         }
+    }
+
+    @Test
+    void aGroupsGrantAloneDoesNotSubscribeToATopic() throws Exception {
+        gateway.createUser("spy", false, new User.Grants(List.of(), List.of(), List.of("spies")));
+        RemotingRequests requests = new RemotingRequests("payroll", "spies", "host@spy", existing.topicUid());
+        try (RemotingProbe spy = gateway.probe("spy")) {
+            for (int code : List.of(11, 12, 14, 15, 33, 34, 36, 41, 222, 361)) {
+                assertThat(spy.ask(requests.of(code)).code())
+                        .as("code %d", code)
+                        .isEqualTo(NO_PERMISSION);
+            }
+        }
+        assertThat(gateway.image().group("spies")).isEmpty();
     }
 
     @Test

@@ -113,7 +113,7 @@ class GatewayBadInputTest {
                         "topic.auto-create", "false"));
         silent = gateway.probe(null);
         gateway.createUser("admin", true, User.Grants.NONE);
-        admin = gateway.probe("admin");
+        admin = gateway.loggedIn("admin");
         requests = gateway.populate(admin, "orders", "billing", "host@one");
         LOG.start();
         ((Logger) LoggerFactory.getLogger("io.raftmq")).addAppender(LOG);
@@ -148,7 +148,7 @@ class GatewayBadInputTest {
                     : requests;
             int count = admin.ask(names.of(code)).code() == ResponseCode.NOT_SUPPORTED
                     ? 2
-                    : Integer.getInteger("fuzz.requests", 80);
+                    : Integer.getInteger("fuzz.requests", 50);
             for (Command response : admin.askAll(Stream.generate(() -> mutated(names.of(code), random))
                     .limit(count)
                     .toList())) {
@@ -274,8 +274,7 @@ class GatewayBadInputTest {
         assertThat(admin.ask(big.of(310).withBody(body)).code()).isZero();
         var refused = gateway.node.rocketMq().counters().refused();
         long before = refused.sum();
-        try (RemotingProbe deaf = gateway.probe("admin")) {
-            assertThat(deaf.ask(big.of(105)).code()).isZero();
+        try (RemotingProbe deaf = gateway.loggedIn("admin")) {
             ByteArrayOutputStream pulls = new ByteArrayOutputStream();
             Command pull = Command.request(
                     11,

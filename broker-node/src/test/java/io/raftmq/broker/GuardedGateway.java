@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
@@ -30,14 +31,7 @@ final class GuardedGateway implements AutoCloseable {
 
     /** @param keys the lines of the key file */
     GuardedGateway(Path dir, List<String> keys, Map<String, String> more) throws Exception {
-        Path file = Files.write(dir.resolve("key"), keys);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "access", "require",
-                "access.key-file", file.toString(),
-                "rocketmq.namesrv.port", "0",
-                "rocketmq.broker.port", "0",
-                "rocketmq.drain-time", "0s"));
+        Map<String, String> settings = settings(dir, keys);
         settings.putAll(more);
         node = Nodes.start(Nodes.config(1, dir.resolve("data"), settings));
         Nodes.await(
@@ -45,6 +39,17 @@ final class GuardedGateway implements AutoCloseable {
                 () -> node.view().notReadyBecause().isEmpty()
                         && image().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
         root = connect(ClusterKey.USER, keys.get(0).toCharArray());
+    }
+
+    static Map<String, String> settings(Path dir, List<String> keys) throws IOException {
+        Path file = Files.write(dir.resolve("key"), keys);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        return new HashMap<>(Map.of(
+                "access", "require",
+                "access.key-file", file.toString(),
+                "rocketmq.namesrv.port", "0",
+                "rocketmq.broker.port", "0",
+                "rocketmq.drain-time", "0s"));
     }
 
     RaftMqClient connect(String user, char[] password) {
@@ -84,6 +89,15 @@ final class GuardedGateway implements AutoCloseable {
 
     RemotingProbe probe(String user) throws IOException {
         return new RemotingProbe(node.rocketMq().brokerAddress(), user);
+    }
+
+    /** The node would close a connection that waits ten seconds with its first request. */
+    RemotingProbe loggedIn(String user) throws IOException {
+        RemotingProbe probe = probe(user);
+        assertThat(probe.ask(Command.request(105, Map.of("topic", "DefaultCluster")))
+                        .code())
+                .isZero();
+        return probe;
     }
 
     SortedSet<Integer> codes() {

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.access.SecretSeal;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.User;
 import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +71,35 @@ class SigningSecretTest {
         }
         assertThat(stored.indexOf("billing")).isNotNegative();
         assertThat(stored.indexOf(RemotingProbe.secretOf("billing"))).isNegative();
+    }
+
+    @Test
+    void aSecretSetOnOneNodeWorksOnAllAtOnce(@TempDir Path dir) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, GuardedGateway.settings(dir, List.of(OLD)))) {
+            Nodes.await(
+                    "feature level 3",
+                    () -> IntStream.rangeClosed(1, 3)
+                            .allMatch(id ->
+                                    cluster.node(id).api().image().featureLevel() >= FeatureLevel.SIGNING_SECRETS));
+            ClientOptions options = ClientOptions.builder(
+                            "127.0.0.1:" + cluster.node(1).clientPort())
+                    .credentials(ClusterKey.USER, OLD.toCharArray())
+                    .build();
+            try (RaftMqClient root = RaftMqClient.connect(options)) {
+                for (int id = 1; id <= 3; id++) {
+                    String user = "user" + id;
+                    root.admin()
+                            .createUser(
+                                    new User(user, false, User.Grants.NONE),
+                                    GuardedGateway.PASSWORD,
+                                    RemotingProbe.secretOf(user).toCharArray());
+                    try (RemotingProbe probe =
+                            new RemotingProbe(cluster.node(id).rocketMq().brokerAddress(), user)) {
+                        assertThat(probe.ask(ROUTE).code()).isZero();
+                    }
+                }
+            }
+        }
     }
 
     @Test

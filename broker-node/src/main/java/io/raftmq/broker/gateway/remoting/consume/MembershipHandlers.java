@@ -6,11 +6,14 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.GatewayClient;
+import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,10 +45,19 @@ final class MembershipHandlers {
     private CompletableFuture<Command> heartbeat(Exchange exchange) {
         ClientConnection connection = exchange.connection();
         GatewayClient client = Heartbeats.read(exchange.request(), connection.address(), System.currentTimeMillis());
-        client.getConsumersList().forEach(consumer -> exchange.requireGroup(consumer.getGroup()));
+        client.getConsumersList().forEach(consumer -> requireGrants(exchange, consumer));
         clients.heartbeat(client.toBuilder().setUser(exchange.userName()).build(), connection);
         connection.nameClient(client.getId());
         return CompletableFuture.completedFuture(exchange.request().success());
+    }
+
+    /** The subscriptions are registered with the node's permissions, so they are checked here. */
+    private static void requireGrants(Exchange exchange, GatewayConsumer consumer) {
+        exchange.requireGroup(consumer.getGroup());
+        consumer.getSubscriptionsList().stream()
+                .map(GatewaySubscription::getTopic)
+                .filter(topic -> !GroupAccess.isPopRetryTopic(consumer.getGroup(), topic))
+                .forEach(topic -> exchange.requireReceive(TopicNames.toNative(topic)));
     }
 
     private CompletableFuture<Command> unregister(Exchange exchange) {
