@@ -441,6 +441,10 @@
                 <includes>
                   <include>src/main/java/**/*.java</include>
                   <include>src/test/java/**/*.java</include>
+                  <!-- In deploy. The benchmark's other sources predate the formatter. -->
+                  <include>bench/src/core/Drain.java</include>
+                  <include>bench/src/core/Footprint.java</include>
+                  <include>bench/src/core/SyncSends.java</include>
                 </includes>
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Measurements against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq key=value... [then key=value...]...
+# Measurements against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq|gateway key=value... [then key=value...]...
 # A JSON line is appended to out=FILE for each. The keys are told in src/core and src/pipe.
+# "gateway" is RaftMQ through RocketMQ's client, at the name servers in RAFTMQ_BENCH_NAMESRV.
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . peers/env.sh
 . ./at-exit.sh
 peer=$1
 shift
+driver=$peer
 jars=$PEERS_HOME/lib/$peer
 pids=$PEERS_HOME/$peer/pids
 case $peer in
@@ -13,6 +15,10 @@ case $peer in
   raftmq) main="peers.Bench peers.RaftMqDriver" jars=$RAFTMQ_LIB pids=$RAFTMQ_BENCH_DIR own="bootstrap=$RAFTMQ_BENCH_BOOTSTRAP" ;;
   kafka) main="peers.Bench peers.KafkaDriver" own="kafkaPort=$KAFKA_PORT" ;;
   rocketmq) main="peers.Bench peers.RocketDriver" own="rmqNsPort=$RMQ_NS_PORT rmqPort=$RMQ_PORT" ;;
+  gateway)
+    peer=raftmq driver=rocketmq jars=$PEERS_HOME/lib/rocketmq pids=$RAFTMQ_BENCH_DIR
+    main="peers.Bench peers.RocketDriver" own="namesrv=${RAFTMQ_BENCH_NAMESRV:?}"
+    ;;
 esac
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
 mkdir -p "$PEERS_HOME/client"
@@ -20,7 +26,7 @@ mkdir -p "$PEERS_HOME/client"
 timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP" -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UsePerfData $OPENS \
   -Duser.home="$PEERS_HOME/client" -Drocketmq.client.logRoot="$PEERS_HOME/client/logs" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
-  -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$peer:$jars/*:$histograms" $main \
+  -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$driver:$jars/*:$histograms" $main \
   peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null &
 # timeout has a process group of its own, which a terminal's Ctrl-C does not reach; what it is told, it passes on to all in it.
 at_exit end_jobs

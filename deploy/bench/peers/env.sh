@@ -34,13 +34,13 @@ wait_port() {
   return 1
 }
 
-# stop_pids FILE... : TERM, then KILL after 15 s; only pids recorded by launch and still running java
+# stop_pids FILE... : TERM (or STOP_SIGNAL), then KILL after 15 s; only pids recorded by launch and still running java
 stop_pids() {
   local f p i
   for f in "$@"; do
     [ -f "$f" ] || continue
     p=$(cat "$f")
-    if [ -r "/proc/$p/cmdline" ] && tr '\0' ' ' <"/proc/$p/cmdline" | grep -q -- "$PEERS_HOME"; then kill "$p" 2>/dev/null; fi
+    if [ -r "/proc/$p/cmdline" ] && tr '\0' ' ' <"/proc/$p/cmdline" | grep -q -- "$PEERS_HOME"; then kill "-${STOP_SIGNAL:-TERM}" "$p" 2>/dev/null; fi
   done
   for f in "$@"; do
     [ -f "$f" ] || continue

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Brings the peers' jars from Maven Central into $PEERS_HOME/lib and compiles the load generator and its drivers into
-# $PEERS_HOME/classes. usage: fetch.sh kafka|rocketmq|raftmq|pipe ...     (RAFTMQ_LIB: RaftMQ's jars)
+# $PEERS_HOME/classes. usage: fetch.sh kafka|rocketmq|raftmq|pipe ...     (RAFTMQ_LIB: RaftMQ's jars; without it nothing is compiled)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . ./env.sh
@@ -16,6 +16,7 @@ for peer in "$@"; do
     touch "$PEERS_HOME/lib/$peer/.done"
   fi
 done
+[ -n "${RAFTMQ_LIB:-}" ] || exit 0
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
 rm -rf "$PEERS_HOME/classes/core" "$PEERS_HOME/classes/report"
 javac -nowarn -d "$PEERS_HOME/classes/report" -cp "$RAFTMQ_LIB/*" "$SRC"/report/*.java

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 final class Goals {
     static final List<String> HEAD = List.of("what", "goal", "measured", "");
 
+    /** The labels of the suite "gateway" begin with this. */
+    static final String GATEWAY = "rocketmq-client: ";
+
     private static final String NOT_JUDGED = "**not judged**";
     private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
     private static final String RAFTMQ = "raftmq";
@@ -75,6 +78,7 @@ final class Goals {
         goals.atMost(1000, "leader killed: longest gap, ms", new Workload("leader killed at 1,000 a second").ours("longestGapMs"));
         goals.partitions();
         goals.backlog();
+        goals.gateway();
         goals.mishaps(runs);
         return goals.rows;
     }
@@ -152,6 +156,17 @@ final class Goals {
         atMost(1.2, "backlog of 100 million: acknowledged, p99 against without", backlog.ours("backlogSendRatio"));
         atMost(1.2, "backlog of 100 million: received, p99 against without", backlog.ours("backlogE2eRatio"));
         atMost(10, "backlog of 100 million: a node's restart, s", backlog.ours("restartSeconds"));
+    }
+
+    /** Total RSS counts RocketMQ's mapped log files and not RaftMQ's page cache, so anonymous RSS is judged as well. */
+    private void gateway() {
+        List<String> rocketMq = List.of("rocketmq");
+        Workload sends = new Workload(GATEWAY + "32 threads of synchronous 1 KiB sends");
+        Workload backlog = new Workload(GATEWAY + "push consumption of a backlog");
+        atLeast(1.5, GATEWAY + "synchronous sends, rate against RocketMQ's", sends.overMostOf(rocketMq, RATE));
+        atLeast(1, GATEWAY + "push consumption, rate against RocketMQ's", backlog.overMostOf(rocketMq, RATE));
+        atMost(0.5, GATEWAY + "total RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "totalRssMiB"));
+        atMost(0.5, GATEWAY + "anonymous RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "anonymousRssMiB"));
     }
 
     private void atLeast(double bound, String what, Reading reading) {

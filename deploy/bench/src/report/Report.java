@@ -66,6 +66,10 @@ public final class Report {
             new Figure("serverCpuSPerM", "CPU seconds of all servers a million", false),
             new Figure("clientCpuSPerM", "CPU seconds of the client a million", false),
             new Figure("rssPerNodeMiB", "RSS of a server, MiB", false),
+            new Figure("queues", "queues", false),
+            new Figure("servers", "server processes", false),
+            new Figure("totalRssMiB", "total RSS of all servers, MiB", false),
+            new Figure("anonymousRssMiB", "anonymous RSS of all servers, MiB", false),
             new Figure("compilingS", "CPU seconds of servers and client that went to compilers", false),
             new Figure("otherCpuS", "CPU seconds of anything else meanwhile", false),
             new Figure("stealS", "CPU seconds that the host took away", false),
@@ -77,6 +81,13 @@ public final class Report {
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
             "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
 
+    private static final Map<String, String> GATEWAY_DURABILITY = Map.of(
+            "raftmq", "three nodes; acknowledged after an fsync on two of them",
+            "rocketmq", "three brokers, three controllers and a name server; SYNC_FLUSH: acknowledged after an fsync on the master and an append on one slave");
+
+    private static final String MEMORY = "RSS depends on the heap limits above. Total RSS includes mapped files: RocketMQ maps its log, whereas the page cache"
+            + " that holds RaftMQ's log is not counted. Anonymous RSS leaves out both.";
+
     /** Who is measured while compilers use more of a core than this is not seen at his best, least of all in his p99. */
     private static final double WARM = 0.2;
 
@@ -86,6 +97,8 @@ public final class Report {
     private final List<JsonNode> all = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
     private final List<String> cold = new ArrayList<>();
+    /** The heap limits of each broker's servers in the suite "gateway". */
+    private final Map<String, String> heaps = new LinkedHashMap<>();
 
     public static void main(String[] files) throws Exception {
         Report report = new Report();
@@ -105,6 +118,9 @@ public final class Report {
         if (Goals.failed(run)) {
             failed.add(which);
             return;
+        }
+        if (run.has("heaps")) {
+            heaps.put(run.path("peer").asText(), run.path("heaps").asText());
         }
         double compiling = run.path("compilingS").asDouble() / run.path("seconds").asDouble(Double.NaN);
         if (compiling > WARM) {
@@ -153,9 +169,15 @@ public final class Report {
     private String foot(String settings, String begin, String end) {
         StringBuilder text = new StringBuilder(begin + "smallest / median / largest of all rounds" + end);
         List<String> ran = List.of("pipe", "raftmq", "kafka", "rocketmq").stream()
-                .filter(peer -> runs.values().stream().anyMatch(peers -> peers.containsKey(peer)))
+                .filter(peer -> runs.entrySet().stream()
+                        .anyMatch(run -> !run.getKey().startsWith(Goals.GATEWAY) && run.getValue().containsKey(peer)))
                 .toList();
         ran.forEach(peer -> text.append(begin).append(peer).append(": ").append(DURABILITY.get(peer)).append(end));
+        heaps.forEach((peer, limits) -> text.append(
+                begin + peer + " with rocketmq-client: " + GATEWAY_DURABILITY.get(peer) + "; heap limits: " + limits + end));
+        if (!heaps.isEmpty()) {
+            text.append(begin).append(MEMORY).append(end);
+        }
         text.append(begin).append(settings).append(end);
         text.append(begin)
                 .append(Runtime.getRuntime().availableProcessors())

@@ -60,6 +60,14 @@ class CompareScriptTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--queues", "--messages"})
+    void anOptionOutOfRangeIsRefusedBeforeAnythingStarts(String option) throws Exception {
+        Script run = Script.run(Map.of(), "bench/compare", "gateway", option, "0");
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
+        assertThat(run.output()).contains(option + " must be");
+    }
+
     private void awaitLoad(String state, Process compare) throws IOException, InterruptedException {
         boolean ended = false;
         while (!Files.exists(home.resolve(state))) {
@@ -91,7 +99,8 @@ class CompareScriptTest {
     private Path jars() throws IOException {
         Path lib = Files.createDirectory(home.resolve("lib"));
         for (String entry : BenchBuild.CLASS_PATH.split(File.pathSeparator, -1)) {
-            if (entry.endsWith(".jar")) {
+            if (entry.endsWith(".jar")
+                    && !Files.exists(lib.resolve(Path.of(entry).getFileName()))) {
                 Files.createSymbolicLink(lib.resolve(Path.of(entry).getFileName()), Path.of(entry));
             }
         }

@@ -45,7 +45,7 @@ class ComparisonReportTest {
                         AGAINST_PEERS + "3.00 / **4.50** / 5.00 | reached |",
                         LOST + "0 | reached |",
                         FAILED + "0 | reached |")
-                .doesNotContain("128 B");
+                .doesNotContain("128 B", "rocketmq-client", "SYNC_FLUSH");
     }
 
     @Test
@@ -85,6 +85,28 @@ class ComparisonReportTest {
         result("pipe", 1, FEW, "\"compilingS\":1.9");
         assertThat(report(0).lines().filter(line -> line.contains("not warm")))
                 .containsExactly("- not warm: kafka, round 1, " + FEW + " (compilers used 0.29 of a core)");
+    }
+
+    @Test
+    void theGatewaySuiteHasItsOwnGoalsAndStatesItsSettings() throws Exception {
+        gateway("raftmq", 160, 90, "\"totalRssMiB\":400,\"anonymousRssMiB\":300,\"heaps\":\"n1 512m\"");
+        gateway("rocketmq", 100, 100, "\"totalRssMiB\":1000,\"anonymousRssMiB\":500,\"heaps\":\"b0 1g\"");
+        assertThat(report(0))
+                .contains(
+                        "synchronous sends, rate against RocketMQ's | at least 1.50 | 1.60 | reached |",
+                        "push consumption, rate against RocketMQ's | at least 1.00 | 0.90 | **missed** |",
+                        "total RSS against RocketMQ's | at most 0.50 | 0.40 | reached |",
+                        "anonymous RSS against RocketMQ's | at most 0.50 | 0.60 | **missed** |",
+                        "SYNC_FLUSH",
+                        "heap limits: n1 512m",
+                        "heap limits: b0 1g",
+                        "Total RSS includes mapped files")
+                .doesNotContain("DLedger", "256 in flight", "shared push");
+    }
+
+    private void gateway(String peer, int sends, int deliveries, String memory) {
+        result(peer, 1, "rocketmq-client: 32 threads of synchronous 1 KiB sends", "\"msgPerS\":" + sends);
+        result(peer, 1, "rocketmq-client: push consumption of a backlog", "\"msgPerS\":" + deliveries + "," + memory);
     }
 
     private void rates(int round, int raftMq, int kafka, int rocketMq) {

@@ -1,0 +1,45 @@
+package io.raftmq.chaos.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The two workloads of the benchmark suite {@code gateway}, against topics in memory. */
+@Tag("cluster")
+@Tag("odd-seeds")
+class GatewayWorkloadsTest {
+    @TempDir
+    static Path classes;
+
+    @BeforeAll
+    static void compile() throws Exception {
+        BenchBuild.of(
+                classes,
+                "core",
+                Path.of("src/test/resources/bench").toAbsolutePath().toString());
+    }
+
+    @Test
+    void aFailedSendIsCountedAndRepeated() throws Exception {
+        Script run = run("refuse=30");
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output()).contains("\"acked\":100,", "\"errors\":1,", "\"duplicates\":3,", "\"count\":100,");
+    }
+
+    @Test
+    void aLostMessageFailsTheMeasurementDespiteADuplicate() throws Exception {
+        Script run = run("refuse=30 lose=40");
+        assertThat(run.exitCode()).as(run.output()).isOne();
+        assertThat(run.output()).contains("1 of 100 messages were not delivered");
+    }
+
+    private static Script run(String faults) throws Exception {
+        String words = "peers.Bench peers.StoringDriver topic=t count=100 " + faults
+                + " then mode=sync then mode=drain turns=3 maxSecs=0";
+        return new BenchBuild(classes).run(words.split(" "));
+    }
+}

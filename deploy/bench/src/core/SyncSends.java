@@ -1,0 +1,116 @@
+package peers;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Threads that share one producer and each wait for a send before the next. A failed send is counted and repeated, so
+ * the topic ends up with the messages 0 to count - 1, and is kept for {@link Drain}. Options: topic=, parts=, size=,
+ * threads=, count=, warmSecs=, retrySecs=
+ */
+final class SyncSends {
+    /** The number of messages in each topic that was filled completely. */
+    static final Map<String, Integer> BACKLOGS = new HashMap<>();
+
+    private static final int RETRY_BACKOFF_MS = 20;
+
+    private final Driver.Sender sender;
+    private final int size = Bench.i("size", 1024);
+    private final int threads = Bench.i("threads", 32);
+    private final long retryNanos = TimeUnit.SECONDS.toNanos(Bench.i("retrySecs", 60));
+    private final Histogram latency = Bench.histo();
+    private final AtomicLong failures = new AtomicLong();
+    private final AtomicReference<Exception> firstFailure = new AtomicReference<>();
+
+    private SyncSends(Driver.Sender sender) {
+        this.sender = sender;
+    }
+
+    static void run(Driver driver) throws Exception {
+        int queues = Bench.i("parts", 8);
+        int count = Bench.i("count", 200_000);
+        String topic = Bench.topic();
+        String warmUpTopic = topic + "-warm-up";
+        driver.createTopic(topic, queues);
+        driver.createTopic(warmUpTopic, queues);
+        try (Driver.Sender sender = driver.sender(warmUpTopic, Bench.opt)) {
+            SyncSends warmUp = new SyncSends(sender);
+            // A new cluster refuses sends until its replicas are in sync. That wait is not part of the warm-up time.
+            warmUp.send(Bench.messages(1));
+            warmUp.send(Bench.forSeconds(Bench.i("warmSecs", 0)));
+        }
+        try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
+            new SyncSends(sender).measure(count);
+        }
+        BACKLOGS.put(topic, count);
+        Bench.res.put("queues", queues);
+        driver.deleteTopic(warmUpTopic);
+    }
+
+    private void measure(int count) throws Exception {
+        Bench.begin();
+        send(Bench.messages(count));
+        double seconds = Bench.end(count);
+        Footprint.record();
+        Bench.res.put("size", size);
+        Bench.res.put("threads", threads);
+        Bench.res.put("acked", count);
+        Bench.res.put("errors", failures.get());
+        if (firstFailure.get() != null) {
+            Bench.res.put("firstError", firstFailure.get());
+        }
+        Bench.res.put("msgPerS", count / seconds);
+        Bench.lat("send", latency);
+    }
+
+    private void send(Bench.Length length) throws Exception {
+        AtomicInteger next = new AtomicInteger();
+        List<Callable<Void>> loops = new ArrayList<>();
+        for (int i = 0; i < threads; i++) {
+            loops.add(() -> {
+                for (int n = next.getAndIncrement(); length.takes(n, System.nanoTime()); n = next.getAndIncrement()) {
+                    sendUntilAcknowledged(n);
+                }
+                return null;
+            });
+        }
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            for (Future<Void> loop : pool.invokeAll(loops)) {
+                loop.get();
+            }
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    private void sendUntilAcknowledged(int number) throws Exception {
+        long from = System.nanoTime();
+        byte[] payload = Bench.payload(size, from, number);
+        while (true) {
+            try {
+                sender.sendAndWait(payload);
+                latency.recordValue(System.nanoTime() - from);
+                return;
+            } catch (Exception e) {
+                failures.incrementAndGet();
+                firstFailure.compareAndSet(null, e);
+                if (System.nanoTime() - from > retryNanos) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_BACKOFF_MS);
+            }
+        }
+    }
+}
