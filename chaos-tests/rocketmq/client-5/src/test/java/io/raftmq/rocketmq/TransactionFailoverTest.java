@@ -7,6 +7,13 @@ import static io.raftmq.rocketmq.Clients.name;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.InetSocketAddress;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +29,41 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class TransactionFailoverTest {
     private static final int MESSAGES = 16;
+
+    @Test
+    void aCommitThatMeetsAnElectionNeedsNoCheck() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "kills a node");
+        try (Broker broker = Broker.start("commits", 3, "rocketmq.transaction-check-interval=1h");
+                Clients clients = new Clients(broker)) {
+            String topic = name("orders");
+            broker.raftmq("topic", "create", topic, "--partitions", "6");
+            DefaultMQProducer producer = clients.add(new DefaultMQProducer(name("shop")), DefaultMQProducer::shutdown);
+            producer.setSendMsgTimeout(30_000);
+            producer.setPollNameServerInterval(3_600_000);
+            producer.start();
+            Message half = message(topic, "paid", "half");
+            MessageAccessor.putProperty(half, "TRAN_MSG", "true");
+            MessageAccessor.putProperty(half, "PGROUP", producer.getProducerGroup());
+            List<SendResult> sent = new ArrayList<>();
+            for (MessageQueue queue : producer.fetchPublishMessageQueues(topic)) {
+                if (queue.getBrokerName().equals("raftmq")) {
+                    sent.add(producer.send(half, queue));
+                }
+            }
+
+            // All went through one node, whose broker port is 10 above its name server port. Another one dies.
+            int port = ((InetSocketAddress) MessageDecoder.decodeMessageId(sent.get(0).getOffsetMsgId()).getAddress()).getPort();
+            broker.cluster("kill", broker.values("namesrv").get(0).endsWith(":" + (port - 10)) ? "2" : "1");
+            for (SendResult result : sent) {
+                producer.getDefaultMQProducerImpl().endTransaction(half, result, LocalTransactionState.COMMIT_MESSAGE, null);
+            }
+            producer.shutdown();
+
+            List<MessageExt> received = Clients.collect(clients.pushConsumer(name("billing"), topic, "*"));
+            await("the message of each partition", () -> received.size() >= 6);
+            assertThat(received).extracting(MessageExt::getQueueId).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
+        }
+    }
 
     @Test
     void checksContinueAfterAFailoverAndARestartOfAllNodes() throws Exception {
