@@ -42,6 +42,7 @@ class RetryTest {
 
     @Test
     void aMessageIsRetriedUpToItsLimitAndThenBecomesADeadLetter() throws Exception {
+        createGroupTopics();
         Message order = message(topic, "paid", "large ".repeat(2_000));
         order.setKeys("order-1");
         order.putUserProperty("region", "eu");
@@ -75,6 +76,7 @@ class RetryTest {
 
     @Test
     void aNegativeLevelSkipsTheRetries() throws Exception {
+        createGroupTopics();
         clients.producer().send(message(topic, "paid", "poison"));
         List<MessageExt> attempts = failAlways(16, -1);
 
@@ -84,6 +86,7 @@ class RetryTest {
 
     @Test
     void anOrderlyConsumerMovesOnOnceItsRetriesAreUsedUp() throws Exception {
+        createGroupTopics();
         DefaultMQProducer producer = clients.producer();
         SendResult poison = producer.send(message(topic, "paid", "poison"));
         producer.send(message(topic, "paid", "next"), poison.getMessageQueue());
@@ -91,6 +94,9 @@ class RetryTest {
         consumer.setSuspendCurrentQueueTimeMillis(10);
         List<String> attempts = new CopyOnWriteArrayList<>();
         consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+            if (isFiller(messages)) {
+                return ConsumeOrderlyStatus.SUCCESS;
+            }
             attempts.addAll(bodies(messages));
             return bodies(messages).contains("poison")
                     ? ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT
@@ -136,6 +142,23 @@ class RetryTest {
                 .contains("from-native");
     }
 
+    /**
+     * On an overloaded machine a new topic's election can outlast the client's wait for a send-back. The client then sends its own
+     * copy with the default level, so tests of exact levels and counts create the topics first.
+     */
+    private void createGroupTopics() throws Exception {
+        if (Broker.isRaftMq()) {
+            DefaultMQProducer producer = clients.producer();
+            producer.setRetryTimesWhenSendFailed(15);
+            producer.send(message("%RETRY%" + group, "filler", "filler"));
+            producer.send(message("%DLQ%" + group, "filler", "filler"));
+        }
+    }
+
+    private static boolean isFiller(List<MessageExt> messages) {
+        return "filler".equals(messages.get(0).getTags());
+    }
+
     private DefaultMQPushConsumer consumer(int maxReconsumeTimes) throws Exception {
         DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic, "*");
         consumer.setMaxReconsumeTimes(maxReconsumeTimes);
@@ -147,6 +170,9 @@ class RetryTest {
         List<MessageExt> attempts = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = consumer(maxReconsumeTimes);
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            if (isFiller(messages)) {
+                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+            }
             attempts.addAll(messages);
             context.setDelayLevelWhenNextConsume(level);
             return ConsumeConcurrentlyStatus.RECONSUME_LATER;
@@ -166,7 +192,10 @@ class RetryTest {
             }
         });
         List<MessageExt> dead = Clients.collect(clients.pushConsumer(name("support"), "%DLQ%" + group, "*"));
-        await("a dead letter", () -> !dead.isEmpty());
-        return dead.get(0);
+        await("a dead letter", () -> dead.stream().anyMatch(letter -> !isFiller(List.of(letter))));
+        return dead.stream()
+                .filter(letter -> !isFiller(List.of(letter)))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -8,20 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetSocketAddress;
-import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.SendResult;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.message.MessageQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,10 +52,14 @@ class TransactionFailoverTest {
             }
 
             // All went through one node, whose broker port is 10 above its name server port. Another one dies.
-            int port = ((InetSocketAddress) MessageDecoder.decodeMessageId(sent.get(0).getOffsetMsgId()).getAddress()).getPort();
+            int port = ((InetSocketAddress)
+                            MessageDecoder.decodeMessageId(sent.get(0).getOffsetMsgId())
+                                    .getAddress())
+                    .getPort();
             broker.cluster("kill", broker.values("namesrv").get(0).endsWith(":" + (port - 10)) ? "2" : "1");
             for (SendResult result : sent) {
-                producer.getDefaultMQProducerImpl().endTransaction(half, result, LocalTransactionState.COMMIT_MESSAGE, null);
+                producer.getDefaultMQProducerImpl()
+                        .endTransaction(half, result, LocalTransactionState.COMMIT_MESSAGE, null);
             }
             producer.shutdown();
 

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.OffsetId;
@@ -11,10 +13,12 @@ import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.broker.gateway.remoting.lookup.MessageLookup;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * CONSUMER_SEND_MSG_BACK: copies a message to its group's retry topic, with a delay, or to the dead-letter topic. The consumer
@@ -22,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SendBackHandler implements CommandHandler {
     static final int CODE = 36;
+
+    private static final long LAST_TRY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final GatewayContext context;
 
@@ -34,13 +40,15 @@ final class SendBackHandler implements CommandHandler {
         Command request = exchange.request();
         String group = request.text("group");
         exchange.requireGroup(group);
+        long arrivedNanos = System.nanoTime();
         OffsetId id = OffsetId.unpack(request.number("offset"));
         return MessageLookup.of(exchange)
                 .find(id, request.text("originTopic", ""), uniqueKey(request, id))
                 .thenCompose(found -> copy(
                         exchange,
                         group,
-                        found.filter(message -> !message.place().held()).orElseThrow(() -> notFound(group, id))))
+                        found.filter(message -> !message.place().held()).orElseThrow(() -> notFound(group, id)),
+                        arrivedNanos))
                 .thenApply(stored -> request.success());
     }
 
@@ -50,7 +58,8 @@ final class SendBackHandler implements CommandHandler {
         return messageId.endsWith(HexFormat.of().withUpperCase().toHexDigits(id.pack())) ? "" : messageId;
     }
 
-    private CompletableFuture<Send.Stored> copy(Exchange exchange, String group, FoundMessage failed) {
+    private CompletableFuture<Send.Stored> copy(
+            Exchange exchange, String group, FoundMessage failed, long arrivedNanos) {
         Command request = exchange.request();
         exchange.reserve(RecordBatchBuilder.sizeOf(failed.message()));
         int level = GroupTopics.retryLevel(
@@ -62,14 +71,30 @@ final class SendBackHandler implements CommandHandler {
         String origin = failed.place().id().messageId(context.writer().broker());
         return context.topics()
                 .findOrCreate(exchange, name, 1)
-                .thenCompose(topic -> context.sender()
-                        .send(new Send(
+                .thenCompose(topic -> store(
+                        exchange,
+                        new Send(
                                 topic,
                                 GroupTopics.partition(topic),
                                 List.of(GroupTopics.copy(failed, origin, level, System.currentTimeMillis())),
                                 null,
                                 exchange.user(),
-                                exchange.connection().clientId())));
+                                exchange.connection().clientId()),
+                        arrivedNanos));
+    }
+
+    /**
+     * A send gives up on an election after 2 s, so that its client can try another queue. This client cannot, and waits for 5 s,
+     * so there may be time for a second try. A topic that was just created needs an election too.
+     */
+    private CompletableFuture<Send.Stored> store(Exchange exchange, Send send, long arrivedNanos) {
+        return exchange.onLoop(context.sender().send(send)).exceptionallyCompose(thrown -> {
+            boolean again = Futures.cause(thrown) instanceof CallFailedException failed
+                    && !failed.outcomeUnknown()
+                    && (failed.code() == ErrorCode.NOT_LEADER || failed.code() == ErrorCode.NOT_READY)
+                    && System.nanoTime() - arrivedNanos < LAST_TRY_NANOS;
+            return again ? context.sender().send(send) : CompletableFuture.failedFuture(thrown);
+        });
     }
 
     /** The client then sends its own copy to the retry topic. */

@@ -83,8 +83,10 @@ final class SendHandler implements CommandHandler {
     }
 
     private CompletableFuture<Command> store(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
-        int partition =
-                header.queueId() < 0 ? ThreadLocalRandom.current().nextInt(topic.partitions()) : header.queueId();
+        // A client that had no route to a dead-letter topic assumes several queues.
+        boolean anyQueue = header.queueId() < 0
+                || (header.queueId() >= topic.partitions() && TopicNames.groupOf(header.topic()) != null);
+        int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.partitions()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(header, context.settings().transactionCheckInterval());
         Send send = new Send(
                 topic,

@@ -1,0 +1,84 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.User;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The half messages and timers of RocketMQ clients belong to the user who sent them. */
+@Tag("cluster")
+class GatewayOwnersTest {
+    private static final String HALF = "TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002";
+
+    @Test
+    void otherSendersGetNoChecksAndCannotDecideOrRecall(@TempDir Path dir) throws Exception {
+        Map<String, String> settings = Map.of("rocketmq.transaction-check-interval", "100ms");
+        try (GuardedGateway gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings)) {
+            gateway.admin().createTopic("orders", 1, TopicSettings.defaults());
+            for (String user : List.of("alice", "bob", "carol")) {
+                List<String> groups = user.equals("carol") ? List.of("shop") : List.of();
+                gateway.createUser(user, false, new User.Grants(List.of("orders"), List.of(), groups));
+            }
+            try (RemotingProbe alice = gateway.probe("alice");
+                    RemotingProbe bob = gateway.probe("bob");
+                    RemotingProbe carol = gateway.probe("carol")) {
+                Command recall = Command.request(
+                        370,
+                        Map.of(
+                                "topic",
+                                "orders",
+                                "recallHandle",
+                                send(alice, "TIMER_DELAY_SEC\u00013600").text("recallHandle")));
+                assertThat(bob.ask(recall).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+                assertThat(alice.ask(recall).code()).isZero();
+
+                String ofAlice = send(alice, HALF + "UNIQ_KEY\u0001A").text("msgId");
+                send(bob, HALF + "UNIQ_KEY\u0001B");
+                Nodes.await("repeated checks for bob", () -> checks(bob, "bob").size() >= 2);
+                assertThat(checks(bob, "bob")).containsOnly("B");
+                Command commit = Command.request(
+                        37,
+                        Map.of(
+                                "producerGroup", "shop",
+                                "commitLogOffset", Long.toString(Long.parseLong(ofAlice.substring(16), 16)),
+                                "tranStateTableOffset", "0",
+                                "commitOrRollback", "8"));
+                assertThat(bob.ask(commit).code()).isEqualTo(ResponseCode.ILLEGAL_OPERATION);
+
+                Nodes.await(
+                        "the group's grant covers alice's",
+                        () -> checks(carol, "carol").contains("A"));
+                assertThat(carol.ask(commit).code()).isZero();
+            }
+        }
+    }
+
+    private static Command send(RemotingProbe probe, String properties) throws Exception {
+        Command request = Command.request(310, Map.of("a", "shop", "b", "orders", "e", "0", "g", "1", "i", properties))
+                .withBody(new byte[1]);
+        Command[] response = new Command[1];
+        Nodes.await("the topic has a leader", () -> {
+            response[0] = probe.ask(request);
+            return response[0].code() != ResponseCode.SERVICE_NOT_AVAILABLE;
+        });
+        assertThat(response[0].code()).as(response[0].remark()).isZero();
+        return response[0];
+    }
+
+    /** Sends a heartbeat as a producer of the group, and returns the ids in all checks so far. */
+    private static List<String> checks(RemotingProbe probe, String client) throws Exception {
+        String body = "{\"clientID\":\"" + client + "\",\"producerDataSet\":[{\"groupName\":\"shop\"}]}";
+        Command response = probe.ask(Command.request(34, Map.of()).withBody(body.getBytes(StandardCharsets.UTF_8)));
+        assertThat(response.code()).as(response.remark()).isZero();
+        return probe.pushed.stream().map(check -> check.text("msgId")).toList();
+    }
+}
