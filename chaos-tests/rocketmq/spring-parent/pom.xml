@@ -21,6 +21,22 @@
     <errorprone.version>2.42.0</errorprone.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The version that RocketMQ brings. gRPC's POMs give it as a range, which makes Maven search snapshot repositories. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>1.53.0</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>1.53.0</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <profiles>
     <profile>
       <!-- With -Dmaven.test.skip an application builds and runs without the rest of this repository. -->

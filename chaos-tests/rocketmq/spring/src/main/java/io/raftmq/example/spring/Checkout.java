@@ -47,8 +47,8 @@ class Checkout {
     }
 
     /**
-     * Uses the form with a callback and a hash key. In rocketmq-client 5.3.1 the other forms return when the request is stored,
-     * without the reply, whatever the broker.
+     * Uses the form with a callback and a hash key. In rocketmq-client 5.3.2, which the starter brings, the other forms stop
+     * waiting for the reply as soon as the request is stored, whatever the broker.
      */
     private int price(String item) {
         CompletableFuture<Integer> reply = new CompletableFuture<>();
