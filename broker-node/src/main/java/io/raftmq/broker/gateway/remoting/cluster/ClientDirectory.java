@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClientDirectory {
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** In place of a node id: the client has lost its node and has not appeared at another yet. */
+    private static final int NO_NODE = -1;
+
     private final int nodeId;
     private final LocalClients local = new LocalClients();
     private final ClientClaims claims = new ClientClaims();
@@ -38,6 +41,7 @@ public final class ClientDirectory {
 
     private final Map<String, SortedMap<String, Member>> consumers = new HashMap<>();
     private final Map<String, SortedSet<String>> producers = new HashMap<>();
+    private final Map<String, Long> orphanedUntilNanos = new HashMap<>();
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private long expiredNanos = System.nanoTime();
 
@@ -52,9 +56,13 @@ public final class ClientDirectory {
         this.nodeId = nodeId;
     }
 
-    /** The listener gets the name of each consumer group whose members or subscriptions change. It runs under this object's lock. */
-    public void onGroupChange(Consumer<String> listener) {
+    /**
+     * The listener gets the name of each consumer group that has members now, and later of each whose members or subscriptions
+     * change. It runs under this object's lock.
+     */
+    public synchronized void onGroupChange(Consumer<String> listener) {
         listeners.add(listener);
+        consumers.keySet().forEach(listener);
     }
 
     /** @throws RefusedException if another user has the client id, or the node has no memory for more subscriptions */
@@ -152,8 +160,9 @@ public final class ClientDirectory {
 
     /** The nodes that a client sends heartbeats to, in ascending order. */
     public synchronized List<Integer> nodesOf(String id) {
-        return List.copyOf(
-                reports.getOrDefault(id, Collections.emptySortedMap()).keySet());
+        return reports.getOrDefault(id, Collections.emptySortedMap()).keySet().stream()
+                .filter(node -> node != NO_NODE)
+                .toList();
     }
 
     /** An open connection of the client to this node, if it has one. */
@@ -179,12 +188,34 @@ public final class ClientDirectory {
         keepOnly(node, Set.of());
     }
 
+    /** The clients that only this node has stay members until they appear at any node, or until the deadline. */
+    synchronized void keepClientsOf(int node, long untilNanos) {
+        for (SortedMap<Integer, GatewayClient> byNode : List.copyOf(reports.values())) {
+            GatewayClient client = byNode.get(node);
+            if (client != null && nodesOf(client.getId()).size() == 1) {
+                orphanedUntilNanos.put(client.getId(), untilNanos);
+                report(NO_NODE, client.getId(), client);
+            }
+        }
+    }
+
+    private void dropOrphan(String id) {
+        if (orphanedUntilNanos.remove(id) != null) {
+            report(NO_NODE, id, null);
+        }
+    }
+
     private void keepOnly(int node, Set<String> ids) {
         List.copyOf(reports.keySet()).stream().filter(id -> !ids.contains(id)).forEach(id -> report(node, id, null));
     }
 
     /** Removes the clients whose heartbeats have stopped. */
     synchronized void expire() {
+        Map.copyOf(orphanedUntilNanos).forEach((id, until) -> {
+            if (System.nanoTime() - until >= 0) {
+                dropOrphan(id);
+            }
+        });
         if (System.nanoTime() - expiredNanos >= EXPIRE_EVERY_NANOS) {
             expiredNanos = System.nanoTime();
             for (String id : local.silent()) {
@@ -199,6 +230,9 @@ public final class ClientDirectory {
         SortedMap<Integer, GatewayClient> before = byNode.isEmpty() ? reports.remove(id) : reports.put(id, byNode);
         if (!byNode.equals(before)) {
             reindex(id, before == null ? List.of() : List.copyOf(before.values()), byNode);
+        }
+        if (client != null && node != NO_NODE) {
+            dropOrphan(id);
         }
     }
 

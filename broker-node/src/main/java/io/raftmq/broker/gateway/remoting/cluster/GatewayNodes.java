@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GatewayNodes implements AutoCloseable {
     private static final int POLL_MS = 250;
+    private static final int AWAIT_METADATA_MS = 20;
     private static final int NODES_PER_POLL_INTERVAL = 8;
     private static final long NO_GATEWAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -121,7 +122,11 @@ public final class GatewayNodes implements AutoCloseable {
             return;
         }
         Set<Integer> others = new HashSet<>(node.api().image().nodes().keySet());
-        others.remove(node.config().nodeId());
+        if (!others.remove(node.config().nodeId()) && polled.isEmpty() && !heardFromAll) {
+            // The metadata has not been replayed up to this node's registration, so other nodes may be missing too.
+            var unused = loop.schedule(this::poll, AWAIT_METADATA_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
         var unused = loop.schedule(
                 this::poll, POLL_MS * (1L + others.size() / NODES_PER_POLL_INTERVAL), TimeUnit.MILLISECONDS);
         for (int removed : List.copyOf(polled.keySet())) {
@@ -167,6 +172,10 @@ public final class GatewayNodes implements AutoCloseable {
                 id,
                 new Gateway(
                         id, status.getHost(), status.getNamesrvPort(), status.getBrokerPort(), !status.getLeaving()));
+        boolean restarted = state.run != status.getClients().getRun();
+        if ((restarted || status.getLeaving()) && isBehindSharedAddress()) {
+            clients.keepClientsOf(id, state.heardNanos + grace().toNanos());
+        }
         state.heardNanos = System.nanoTime();
         state.run = status.getClients().getRun();
         state.version = status.getClients().getVersion();
@@ -185,11 +194,15 @@ public final class GatewayNodes implements AutoCloseable {
     }
 
     /**
-     * How long the clients of a dead node stay members. Consumers normally send heartbeats to every node. Behind a shared address
+     * How long the clients of a dead or stopped node stay members. Consumers normally send heartbeats to every node. Behind a shared address
      * they reach only one, and appear at another with their next heartbeat, within 30 s.
      */
     private Duration grace() {
-        return Duration.ofSeconds(node.config().rocketMq().sharedAddress().isEmpty() ? 10 : 35);
+        return Duration.ofSeconds(isBehindSharedAddress() ? 35 : 10);
+    }
+
+    private boolean isBehindSharedAddress() {
+        return !node.config().rocketMq().sharedAddress().isEmpty();
     }
 
     private void noteProgress() {

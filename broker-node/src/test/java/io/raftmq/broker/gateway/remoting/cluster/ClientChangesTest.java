@@ -10,6 +10,7 @@ import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +148,51 @@ class ClientChangesTest {
         two.poll();
 
         assertThat(members()).containsExactly("after");
+    }
+
+    @Test
+    void keptClientsStayMembersUntilTheyAppearElsewhere() {
+        two.heartbeat("a", "*");
+        two.poll();
+        directory.keepClientsOf(2, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        two.clients = new LocalClients();
+        two.poll();
+        directory.expire();
+        assertThat(members()).containsExactly("a");
+        assertThat(directory.nodesOf("a")).isEmpty();
+
+        three.heartbeat("a", "*");
+        three.poll();
+        assertThat(directory.nodesOf("a")).containsExactly(3);
+        assertThat(notified).hasSize(1);
+
+        three.clients.closed("a", null);
+        three.poll();
+        assertThat(members()).isEmpty();
+    }
+
+    @Test
+    void keptClientsLeaveAtTheDeadline() {
+        two.heartbeat("a", "*");
+        two.poll();
+        directory.keepClientsOf(2, System.nanoTime());
+        directory.forgetNode(2);
+        assertThat(members()).containsExactly("a");
+
+        directory.expire();
+
+        assertThat(members()).isEmpty();
+    }
+
+    @Test
+    void aLateListenerHearsOfExistingGroups() {
+        two.heartbeat("a", "*");
+        two.poll();
+        List<String> late = new ArrayList<>();
+
+        directory.onGroupChange(late::add);
+
+        assertThat(late).containsExactly("billing");
     }
 
     @Test
