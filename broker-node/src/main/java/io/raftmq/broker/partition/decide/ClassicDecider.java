@@ -85,7 +85,11 @@ public final class ClassicDecider {
             case CLASSIC_SEEK -> queue.resetPending();
             default -> false;
         };
-        return ignored ? unchanged(name, queue, now) : store(name, queue.at(offset), version, now);
+        // An expired lock is dropped here: every new leader would count it as renewed, and fence consumers that take no
+        // locks.
+        return ignored
+                ? unchanged(name, queue, now)
+                : store(name, shown(name, queue, now).at(offset), version, now);
     }
 
     private Decision<ClassicQueue> lock(String name, String client, ClassicQueue queue, long version, Now now) {

@@ -141,6 +141,17 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void anExpiredLockDoesNotReturnWithANewLeaderOnceTheGroupHasCommitted() {
+        lock("dead");
+        leadingMs = 60_000;
+        commit(CLASSIC_ADVANCE, 3);
+
+        failOver();
+
+        assertThat(pull("a", 3, 0)).isNull();
+    }
+
+    @Test
     void aResetKeepsTheLockAndDropsCommitsUntilItsOffsetIsPulled() {
         lock("a");
         commit(CLASSIC_ADVANCE, 8);
