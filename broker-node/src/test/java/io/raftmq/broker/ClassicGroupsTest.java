@@ -139,6 +139,19 @@ class ClassicGroupsTest {
     }
 
     @Test
+    @Order(2)
+    void aPushConsumerWithAnOffsetOfADeletedTopicSkipsNothing() throws Exception {
+        try (ClassicMember member = member(1, "a", "stale")) {
+            Command moved = member.pull(1_000);
+            assertThat(moved.code()).isEqualTo(21);
+            assertThat(moved.number("nextBeginOffset")).isZero();
+
+            member.commitOneWay(2);
+            assertThat(member.pull(1_000).number("nextBeginOffset")).isEqualTo(2);
+        }
+    }
+
+    @Test
     @Order(3)
     void aGroupServesOneKindOfClient() throws Exception {
         SubscribeRequest subscribe = SubscribeRequest.newBuilder()

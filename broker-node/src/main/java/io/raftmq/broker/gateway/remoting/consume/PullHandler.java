@@ -36,6 +36,7 @@ final class PullHandler implements CommandHandler {
 
     private static final int MAY_WAIT = 2;
     private static final int HAS_SUBSCRIPTION = 4;
+    private static final int LITE_PULL = 16;
     private static final int MAX_WAIT_MS = 25_000;
     private static final int FETCH_BYTES = 256 << 10;
     private static final int DECODE_ON_LOOP_BYTES = 512 << 10;
@@ -237,8 +238,14 @@ final class PullHandler implements CommandHandler {
         return queues.call(exchange, query, TIMEOUT).thenApply(queue -> {
             long min = queue.getLogStartOffset();
             long max = queue.getEndOffset();
-            long wanted =
-                    queue.getResetPending() && !isBroadcast(exchange, key.group()) ? queue.getOffset() : key.offset();
+            boolean broadcast = isBroadcast(exchange, key.group());
+            long wanted = key.offset();
+            if (queue.getResetPending() && !broadcast) {
+                wanted = queue.getOffset();
+            } else if (wanted > max && followsResponses(exchange)) {
+                // The topic was deleted and created again. Moving to the end would skip its first messages.
+                wanted = broadcast ? min : queue.getOffset();
+            }
             long next = Math.max(min, Math.min(max, wanted));
             boolean moved = next != key.offset();
             if (moved) {
@@ -250,6 +257,15 @@ final class PullHandler implements CommandHandler {
                     new Fetched(List.of(), next, min, max),
                     pullFrom(exchange, key));
         });
+    }
+
+    /** Push and lite pull consumers take their offsets from the broker; other pull consumers choose any. */
+    private boolean followsResponses(Exchange exchange) {
+        int flags = exchange.request().integer("sysFlag");
+        ClientDirectory.Member member = member(exchange);
+        return (flags & LITE_PULL) != 0
+                || (flags & HAS_SUBSCRIPTION) == 0
+                || (member != null && GroupAccess.isPush(member));
     }
 
     /** The leader, once it has the client's heartbeat: a client sends no SQL92 pull to an address that has not answered one. */
