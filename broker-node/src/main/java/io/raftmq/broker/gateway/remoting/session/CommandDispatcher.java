@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Takes each request through the node's limits and authentication to its handler, and sends exactly one response. */
 public final class CommandDispatcher {
@@ -41,11 +42,20 @@ public final class CommandDispatcher {
         RefusedException refusal = connection.take(bytes) ? arrived.refusal() : Refusals.memoryFull();
         CompletableFuture<Command> response =
                 refusal == null ? serve(connection, admission, request) : CompletableFuture.failedFuture(refusal);
+        long arrivedNanos = System.nanoTime();
         var unused = response.whenComplete((done, thrown) -> {
             if (thrown != null) {
                 counters.refused().increment();
             }
-            connection.finish(request, thrown == null ? done : Refusals.response(request, thrown), bytes);
+            Command result = thrown == null ? done : Refusals.response(request, thrown);
+            long holdNanos = Refusals.notBefore(request, result).toNanos() - (System.nanoTime() - arrivedNanos);
+            if (holdNanos > 0) {
+                var unusedTimer = connection
+                        .loop()
+                        .schedule(() -> connection.finish(request, result, bytes), holdNanos, TimeUnit.NANOSECONDS);
+            } else {
+                connection.finish(request, result, bytes);
+            }
         });
     }
 

@@ -1,0 +1,24 @@
+package io.raftmq.broker.gateway.remoting.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class OffsetQueryRefusalTest {
+    @Test
+    void onlyATransientErrorOfAnOffsetQueryOutlastsTheClientsTimeout() {
+        Command query = Command.request(14, Map.of());
+        Command send = Command.request(10, Map.of());
+
+        assertThat(Refusals.notBefore(query, Refusals.response(query, Refusals.memoryFull())))
+                .isGreaterThan(Duration.ofSeconds(5));
+        assertThat(Refusals.notBefore(query, query.response(ResponseCode.QUERY_NOT_FOUND)))
+                .isZero();
+        assertThat(Refusals.notBefore(send, Refusals.response(send, Refusals.memoryFull())))
+                .isZero();
+    }
+}
