@@ -20,6 +20,7 @@ public final class ClusterLayout {
 
     private final List<NodeLayout> nodes = new ArrayList<>();
     private final Map<String, String> settings;
+    private volatile boolean rocketMq;
 
     /** @param settings further keys of every node's configuration; they win over the defaults here */
     public ClusterLayout(Path directory, int size, int basePort, Map<String, String> settings) {
@@ -54,6 +55,15 @@ public final class ClusterLayout {
         return nodes.stream().map(NodeLayout::client).collect(Collectors.joining(","));
     }
 
+    /** Where RocketMQ clients begin. */
+    public String nameServers() {
+        return nodes.stream().map(node -> node.host() + ":" + node.nameServerPort()).collect(Collectors.joining(";"));
+    }
+
+    void serveRocketMq() {
+        rocketMq = true;
+    }
+
     /** Writes the node's configuration. */
     public void writeConfig(NodeLayout node) {
         Map<String, String> keys = new TreeMap<>();
@@ -69,6 +79,11 @@ public final class ClusterLayout {
             keys.put(
                     "cluster.initial",
                     nodes.stream().map(ClusterLayout::endpoint).collect(Collectors.joining(",")));
+        }
+        if (rocketMq) {
+            keys.put("rocketmq.namesrv.port", String.valueOf(node.nameServerPort()));
+            keys.put("rocketmq.broker.port", String.valueOf(node.rocketMqBrokerPort()));
+            keys.put("rocketmq.transaction-check-interval", "2s");
         }
         keys.putAll(settings);
         List<String> lines = keys.entrySet().stream()

@@ -32,6 +32,16 @@ public record NodeLayout(int id, String host, int clientPort, int raftPort, int 
         return home.resolveSibling("n" + id + ".pid");
     }
 
+    /** Its name server port for RocketMQ clients, if the cluster serves them. */
+    public int nameServerPort() {
+        return clientPort + 30;
+    }
+
+    /** Its broker port for them. */
+    public int rocketMqBrokerPort() {
+        return clientPort + 40;
+    }
+
     /** Its client endpoint. */
     public String client() {
         return host + ":" + clientPort;

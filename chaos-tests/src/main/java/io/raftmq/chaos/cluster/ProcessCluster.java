@@ -85,6 +85,17 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
+    /** Opens the ports for RocketMQ clients too. Call it once, before the start. */
+    public void serveRocketMq() {
+        layout.serveRocketMq();
+        if (network != null) {
+            for (NodeLayout node : layout.nodes()) {
+                network.open(node.id(), node.nameServerPort());
+                network.open(node.id(), node.rocketMqBrokerPort());
+            }
+        }
+    }
+
     /** The disk that is the node's own. */
     public NodeDisk disk(int node) {
         return Objects.requireNonNull(disks.get(node), "the nodes have no disks of their own");

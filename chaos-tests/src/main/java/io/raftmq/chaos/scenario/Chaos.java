@@ -70,7 +70,7 @@ public final class Chaos implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             description =
-                    "log, group, stream, transaction, timer, lane, retry, claim, metadata, lifecycle; default: all but lifecycle, and with replication faults log and group")
+                    "log, group, stream, transaction, timer, lane, retry, claim, metadata, lifecycle, rocketmq; default: all but the last two, and with replication faults log and group")
     private @Nullable List<String> workload;
 
     @Option(
@@ -136,6 +136,10 @@ public final class Chaos implements Callable<Integer> {
         List<FaultKind> asked = askedFaults();
         List<WorkloadKind> workloads = workloads(asked);
         RoundPlan.requireCompatible(asked, workloads);
+        boolean rocketMq = workloads.contains(WorkloadKind.ROCKETMQ);
+        if (rocketMq) {
+            RocketMqWorkload.requireClients();
+        }
         Path directory = Files.createTempDirectory("raftmq-chaos-");
         List<FaultKind> kinds = kinds(asked, directory);
         SoakReport told =
@@ -147,6 +151,9 @@ public final class Chaos implements Callable<Integer> {
             // Whatever ends this process short of kill -9, no node outlives it, none that is frozen, and no mount.
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "close-cluster"));
             say("seed " + first + "; starting " + nodes + " nodes in " + directory);
+            if (rocketMq) {
+                cluster.serveRocketMq();
+            }
             cluster.start();
             RoundPlan plan = new RoundPlan(1, first, kinds, workloads, Integer.MAX_VALUE, millis(roundMinutes), pace);
             new Soak(cluster, plan, told, this::say).run(fromRound, maxFaults, millis(minutes));

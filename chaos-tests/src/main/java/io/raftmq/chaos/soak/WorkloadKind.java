@@ -37,11 +37,13 @@ public enum WorkloadKind {
     /** Revisions of groups and creations of topics. */
     METADATA,
     /** Consumers and topics that come and go. It starts processes of its own, and runs only when it is named. */
-    LIFECYCLE;
+    LIFECYCLE,
+    /** RocketMQ's own clients. It needs their jars, and runs only when it is named. */
+    ROCKETMQ;
 
     /** Those that run unless others are named. */
     public static List<WorkloadKind> defaults() {
-        return Arrays.stream(values()).filter(kind -> kind != LIFECYCLE).toList();
+        return Arrays.stream(values()).filter(kind -> kind != LIFECYCLE && kind != ROCKETMQ).toList();
     }
 
     /** A new one; it is not started. */
@@ -57,6 +59,7 @@ public enum WorkloadKind {
             case CLAIM -> new ClaimWorkload(site);
             case METADATA -> new MetadataWorkload(site);
             case LIFECYCLE -> new LifecycleWorkload(site);
+            case ROCKETMQ -> new RocketMqWorkload(site);
         };
     }
 

@@ -9,6 +9,7 @@ import java.util.Random;
  * Where and how the workloads of one run work.
  *
  * @param bootstrap the cluster's address
+ * @param nameServers its address for RocketMQ clients, if it serves them
  * @param run part of every name, so that runs on one cluster do not meet
  * @param seed of everything that is drawn
  * @param epoch the beginning of all histories, in {@link System#nanoTime()}
@@ -16,7 +17,7 @@ import java.util.Random;
  * @param maxEvents that one history holds
  * @param clocksDiffer whether the clocks of the cluster's nodes may be apart
  */
-public record Site(String bootstrap, String run, long seed, long epoch, int pace, int maxEvents, boolean clocksDiffer) {
+public record Site(String bootstrap, String nameServers, String run, long seed, long epoch, int pace, int maxEvents, boolean clocksDiffer) {
     /** Partitions of every topic: one led by each node of a small cluster. */
     public static final int PARTITIONS = 3;
 

@@ -22,6 +22,7 @@ class ChaosTest {
                 "--workload log,poetry | unknown workload 'poetry'",
                 "--faults replication,kill | replication faults cannot be combined",
                 "--faults corrupt --workload metadata | the metadata workload uses single-replica topics",
+                "--workload rocketmq | the rocketmq workload needs RocketMQ",
                 "--nodes 2 | --nodes must be 3 to 9, not 2",
                 "--round-minutes 600 | --pace times --round-minutes must be at most",
             })

@@ -1,0 +1,70 @@
+package io.raftmq.rocketmq;
+
+import static io.raftmq.rocketmq.Clients.await;
+import static io.raftmq.rocketmq.Clients.message;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Producers with default retries and route polling lose one of three nodes, chosen by {@code -Dchaos.seed}. */
+@Tag("faults")
+@Isolated
+class NodeKillTest {
+    private static final int SENDS = 100;
+
+    private final List<AtomicInteger> sends = new ArrayList<>();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+
+    @Test
+    void noPlainSynchronousSendFails() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "needs a cluster of its own");
+        int victim = 1 + Math.floorMod(Long.getLong("chaos.seed", 1), 3);
+        try (Broker broker = Broker.start("kill", 3)) {
+            String topic = Clients.name("orders");
+            broker.raftmq("topic", "create", topic, "--partitions", "6");
+            // The timeout is for slow machines. It adds no attempts.
+            Map<NodeRole, DefaultMQProducer> producers =
+                    NodeRole.producers(broker, victim, topic, producer -> producer.setSendMsgTimeout(30_000));
+            try (Loops loops = new Loops()) {
+                producers.forEach((role, producer) -> keepSending(loops, role, producer, topic));
+                awaitMoreSends();
+                broker.cluster("kill", Integer.toString(victim));
+                awaitMoreSends();
+            } finally {
+                producers.values().forEach(DefaultMQProducer::shutdown);
+            }
+        }
+        assertThat(failures).as("failed sends, by the role of node %d", victim).isEmpty();
+    }
+
+    private void keepSending(Loops loops, NodeRole role, DefaultMQProducer producer, String topic) {
+        AtomicInteger count = new AtomicInteger();
+        sends.add(count);
+        loops.add(1, number -> {
+            try {
+                SendStatus status = producer.send(message(topic, "", "order " + number)).getSendStatus();
+                if (status != SendStatus.SEND_OK) {
+                    failures.add(role + ": " + status);
+                }
+            } catch (Exception e) {
+                failures.add(role + ": " + e + ", caused by " + e.getCause());
+            }
+            count.incrementAndGet();
+        });
+    }
+
+    private void awaitMoreSends() throws Exception {
+        sends.forEach(count -> count.set(0));
+        await(SENDS + " sends of each producer", () -> sends.stream().allMatch(count -> count.get() >= SENDS));
+    }
+}

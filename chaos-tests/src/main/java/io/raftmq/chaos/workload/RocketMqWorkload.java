@@ -1,0 +1,115 @@
+package io.raftmq.chaos.workload;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.chaos.checker.ClassicGroupChecker;
+import io.raftmq.chaos.checker.Findings;
+import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.ClusterException;
+import io.raftmq.chaos.history.Event.Restless;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * RocketMQ's own producers and push consumers. They need jars that the suite does not ship, so they run in another process, which
+ * reports what they do as {@link RocketMqReports}. It finishes its sends when it reads a line, and exits when its input ends.
+ */
+public final class RocketMqWorkload extends OneTopicWorkload {
+    /** Environment variable: a Java argument file with the class path and main class of that process. */
+    private static final String CLIENTS = "RAFTMQ_ROCKETMQ_CLIENTS";
+
+    private final RocketMqReports reports;
+    private @Nullable Process process;
+    private volatile @Nullable String failure;
+
+    public RocketMqWorkload(Site site) {
+        super(site, "rocketmq");
+        this.reports = new RocketMqReports(history, this::countAcked);
+    }
+
+    /** @throws IllegalArgumentException if this run was not given the clients */
+    public static Path requireClients() {
+        String file = System.getenv(CLIENTS);
+        if (file == null || !Files.isReadable(Path.of(file))) {
+            throw new IllegalArgumentException("the rocketmq workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest (see docs/testing.md)");
+        }
+        return Path.of(file);
+    }
+
+    @Override
+    public void start() {
+        createTopic();
+        try {
+            Process started = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            "@" + requireClients(),
+                            site.nameServers(),
+                            topic,
+                            Integer.toString(Site.PARTITIONS),
+                            Long.toString(site.seed()),
+                            Integer.toString(site.pace()))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            process = started;
+            Thread reader = new Thread(() -> read(started), "chaos-rocketmq-reports");
+            reader.setDaemon(true);
+            reader.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot start RocketMQ's clients", e);
+        }
+    }
+
+    private void read(Process clients) {
+        try (BufferedReader lines = clients.inputReader(UTF_8)) {
+            lines.lines().forEach(reports::accept);
+            failure = "the process of RocketMQ's clients has exited";
+        } catch (IOException | RuntimeException e) {
+            failure = "cannot read the reports of RocketMQ's clients: " + e;
+        }
+    }
+
+    @Override
+    public boolean isServedSince(long moment) {
+        String why = failure;
+        if (why != null) {
+            throw new ClusterException(why);
+        }
+        return reports.allServedSince(moment);
+    }
+
+    @Override
+    public void settle() {
+        Process clients = Objects.requireNonNull(process, "started");
+        try {
+            clients.getOutputStream().write('\n');
+            clients.getOutputStream().flush();
+        } catch (IOException e) {
+            failure = "cannot reach the process of RocketMQ's clients: " + e;
+        }
+        Rest.await(history, () -> failure == null ? reports.left() : 0, reports::describeLeft);
+        String why = failure;
+        if (why != null) {
+            history.add(nanos -> new Restless(nanos, why));
+        }
+        letGo();
+    }
+
+    @Override
+    public Findings judge() {
+        Findings all = ClassicGroupChecker.check(history.events());
+        all.addAll(RestChecker.check(history.events()));
+        return all;
+    }
+
+    @Override
+    void letGo() {
+        if (process != null) {
+            process.destroyForcibly();
+        }
+    }
+}
