@@ -530,8 +530,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The third tier: only the fault schedules of chaos-tests. -->
+      <!-- The third tier: only the fault schedules of chaos-tests, and the fault tests of RocketMQ's clients. -->
       <id>chaos</id>
+      <modules>
+        <module>chaos-tests/rocketmq</module>
+      </modules>
       <properties>
         <test.surefire.skip>true</test.surefire.skip>
       </properties>

@@ -26,7 +26,7 @@
     <!-- These modules are not part of the first tier, so the profile "prebuilt" does not apply to them. -->
     <spotless.check.skip>false</spotless.check.skip>
     <test.surefire.skip>${skipTests}</test.surefire.skip>
-    <test.tags>!slow</test.tags>
+    <test.tags>!slow &amp; !faults</test.tags>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -107,12 +107,18 @@
     </plugins>
   </build>
 
-  <!-- These profiles also run the tests tagged "slow". -->
+  <!-- The profiles "rocketmq" and "soak" also run the tests tagged "slow". Those tagged "faults" belong to the third tier. -->
   <profiles>
     <profile>
       <id>rocketmq</id>
       <properties>
-        <test.tags />
+        <test.tags>!faults</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>chaos</id>
+      <properties>
+        <test.tags>faults</test.tags>
       </properties>
     </profile>
     <profile>
@@ -120,6 +126,22 @@
       <properties>
         <test.tags />
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <chaos.rocketmq.faults>200</chaos.rocketmq.faults>
+                  <chaos.rocketmq.minutes>120</chaos.rocketmq.minutes>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -1,5 +1,6 @@
 package io.raftmq.chaos.scenario;
 
+import io.raftmq.chaos.workload.RocketMqWorkload;
 import io.raftmq.chaos.cluster.ClassArchive;
 import io.raftmq.chaos.cluster.ClusterLayout;
 import io.raftmq.chaos.cluster.FileTree;

@@ -1,5 +1,6 @@
 package io.raftmq.chaos.soak;
 
+import io.raftmq.chaos.workload.RocketMqWorkload;
 import io.raftmq.chaos.workload.ClaimWorkload;
 import io.raftmq.chaos.workload.GroupWorkload;
 import io.raftmq.chaos.workload.LaneWorkload;

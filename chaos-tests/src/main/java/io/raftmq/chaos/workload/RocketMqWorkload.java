@@ -109,7 +109,7 @@ public final class RocketMqWorkload extends OneTopicWorkload {
     @Override
     void letGo() {
         if (process != null) {
-            process.destroyForcibly();
+            process.toHandle().destroyForcibly();
         }
     }
 }

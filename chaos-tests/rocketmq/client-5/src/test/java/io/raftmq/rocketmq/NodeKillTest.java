@@ -32,9 +32,9 @@ class NodeKillTest {
         try (Broker broker = Broker.start("kill", 3)) {
             String topic = Clients.name("orders");
             broker.raftmq("topic", "create", topic, "--partitions", "6");
-            // The timeout is for slow machines. It adds no attempts.
+            // The timeouts are for slow machines. They add no attempts.
             Map<NodeRole, DefaultMQProducer> producers =
-                    NodeRole.producers(broker, victim, topic, producer -> producer.setSendMsgTimeout(30_000));
+                    NodeRole.producers(broker, victim, topic, producer -> { producer.setSendMsgTimeout(30_000); producer.setMqClientApiTimeout(30_000); });
             try (Loops loops = new Loops()) {
                 producers.forEach((role, producer) -> keepSending(loops, role, producer, topic));
                 awaitMoreSends();

@@ -29,7 +29,7 @@ enum NodeRole {
             configure.accept(producer);
             producer.start();
             MQClientInstance client = producer.getDefaultMQProducerImpl().getMqClientFactory();
-            if (!client.updateTopicRouteInfoFromNameServer(topic) || producers.putIfAbsent(of(broker, node, client), producer) != null) {
+            if (!fetchRoute(client, topic) || producers.putIfAbsent(of(broker, node, client), producer) != null) {
                 producer.shutdown();
             }
             if (producers.size() == values().length) {
@@ -38,6 +38,15 @@ enum NodeRole {
         }
         producers.values().forEach(DefaultMQProducer::shutdown);
         throw new AssertionError("in " + MAX_PRODUCERS + " routes node " + node + " was only " + producers.keySet());
+    }
+
+    private static boolean fetchRoute(MQClientInstance client, String topic) {
+        try {
+            client.updateTopicRouteInfoFromNameServer(topic);
+        } catch (IllegalStateException timedOut) {
+            return false;
+        }
+        return client.getTopicRouteTable().containsKey(topic);
     }
 
     private static NodeRole of(Broker broker, int node, MQClientInstance client) {

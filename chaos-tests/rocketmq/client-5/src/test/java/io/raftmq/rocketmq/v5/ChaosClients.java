@@ -41,6 +41,7 @@ public final class ChaosClients {
     private static final List<String> GROUPS = List.of("CONCURRENT", "ORDERLY");
     private static final int PLAIN_SENDERS = 2;
     private static final int LISTENER_MS = 10;
+    private static final int MAX_STARTS = 100;
     private static final int SAMPLE_MS = 100;
 
     private final String nameServers;
@@ -140,7 +141,7 @@ public final class ChaosClients {
             report("sending", stamp);
             try {
                 send.run(stamp, new Message(topic, stamp.getBytes(UTF_8)));
-            } catch (MQClientException | MQBrokerException | RemotingException e) {
+            } catch (MQClientException | MQBrokerException | RemotingException | IllegalStateException e) {
                 report("unknown", stamp, e.getClass().getSimpleName());
             }
         });
@@ -171,7 +172,7 @@ public final class ChaosClients {
     }
 
     /** One member stays. The other leaves and joins in turn, so that queues, locks and offsets change hands during faults. */
-    private void startMembers(Loops loops, String group) throws MQClientException {
+    private void startMembers(Loops loops, String group) throws MQClientException, InterruptedException {
         startMember(group, "a");
         Rejoiner rejoiner = new Rejoiner(group);
         rejoiners.add(rejoiner);
@@ -186,7 +187,7 @@ public final class ChaosClients {
         private final String group;
         private DefaultMQPushConsumer consumer;
 
-        Rejoiner(String group) throws MQClientException {
+        Rejoiner(String group) throws MQClientException, InterruptedException {
             this.group = group;
             this.consumer = startMember(group, "b");
         }
@@ -198,7 +199,24 @@ public final class ChaosClients {
         }
     }
 
-    private DefaultMQPushConsumer startMember(String group, String member) throws MQClientException {
+    /** A start fails if the name server that the client picked does not respond. */
+    private DefaultMQPushConsumer startMember(String group, String member) throws MQClientException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            DefaultMQPushConsumer consumer = newMember(group, member);
+            try {
+                consumer.start();
+                return consumer;
+            } catch (IllegalStateException e) {
+                consumer.shutdown();
+                if (!(e.getCause() instanceof RemotingException) || attempt == MAX_STARTS) {
+                    throw e;
+                }
+                Thread.sleep(500);
+            }
+        }
+    }
+
+    private DefaultMQPushConsumer newMember(String group, String member) throws MQClientException {
         DefaultMQPushConsumer consumer = configure(new DefaultMQPushConsumer(topic + "-" + group), group + "-" + member);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setPersistConsumerOffsetInterval(500);
@@ -219,7 +237,6 @@ public final class ChaosClients {
                 return succeeds ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS : ConsumeConcurrentlyStatus.RECONSUME_LATER;
             });
         }
-        consumer.start();
         return consumer;
     }
 
