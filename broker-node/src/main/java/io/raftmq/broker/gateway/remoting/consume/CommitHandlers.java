@@ -30,12 +30,14 @@ final class CommitHandlers {
     private final QueueCalls queues;
     private final GroupReporter reporter;
     private final Rebalances rebalances;
+    private final PushGroups pushGroups;
 
-    CommitHandlers(GatewayContext context, QueueCalls queues, GroupReporter reporter, Rebalances rebalances) {
+    CommitHandlers(GatewayContext context, QueueCalls queues, GroupReporter reporter, Rebalances rebalances, PushGroups pushGroups) {
         this.context = context;
         this.queues = queues;
         this.reporter = reporter;
         this.rebalances = rebalances;
+        this.pushGroups = pushGroups;
     }
 
     void register(CommandTable table) {
@@ -114,7 +116,7 @@ final class CommitHandlers {
         });
     }
 
-    /** Tools wait for a response and consumers do not. A consumer that has just connected is taken to be like the other members. */
+    /** Tools wait for a response and consumers do not. A consumer that has just connected is taken to be like the latest members. */
     private ClassicAction action(Command request, String group, String client) {
         Member member = context.clients().member(group, client);
         if (member == null && !request.isOneWay()) {
@@ -122,7 +124,7 @@ final class CommitHandlers {
         }
         boolean push = member != null
                 ? GroupAccess.isPush(member)
-                : context.clients().members(group).stream().anyMatch(GroupAccess::isPush);
+                : pushGroups.contains(group);
         return push ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
     }
 }

@@ -12,7 +12,9 @@ public final class ConsumeHandlers {
                 new Subscriptions(context.clients()::members, context.counters(), System::nanoTime);
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
+        PushGroups pushGroups = new PushGroups(System::nanoTime);
         context.clients().onGroupChange(group -> {
+            pushGroups.changed(group, context.clients().members(group));
             subscriptions.changed(group);
             reporter.membersChanged(group);
             rebalances.membersChanged(group);
@@ -21,7 +23,7 @@ public final class ConsumeHandlers {
         QueueCalls queues = new QueueCalls();
         ReadAhead readAhead = new ReadAhead();
         new MembershipHandlers(context, queues).register(table);
-        new CommitHandlers(context, queues, reporter, rebalances).register(table);
+        new CommitHandlers(context, queues, reporter, rebalances, pushGroups).register(table);
         new LockHandlers(context, queues, rebalances, readAhead).register(table);
         OffsetHandlers.register(table, context);
         AssignmentHandlers.register(table, context);

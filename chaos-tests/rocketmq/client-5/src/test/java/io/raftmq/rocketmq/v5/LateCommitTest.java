@@ -1,0 +1,45 @@
+package io.raftmq.rocketmq.v5;
+
+import static io.raftmq.rocketmq.Clients.await;
+import static io.raftmq.rocketmq.Clients.collect;
+import static io.raftmq.rocketmq.Clients.name;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.Clients;
+import io.raftmq.rocketmq.TestTopic;
+import java.util.List;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.store.OffsetStore;
+import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
+import org.apache.rocketmq.client.consumer.store.RemoteBrokerOffsetStore;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Test;
+
+class LateCommitTest {
+    /** As from a consumer that has reconnected and not sent a heartbeat yet. */
+    @Test
+    void aStaleCommitDoesNotRewindAPushGroupThatHasJustLostItsMembers() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "RocketMQ stores whatever is committed");
+        try (Clients clients = new Clients()) {
+            TestTopic topic = TestTopic.create(clients, 1);
+            topic.send("paid", "one", "two");
+            String group = name("late");
+            MQClientInstance stranger = clients.producer().getDefaultMQProducerImpl().getMqClientFactory();
+            stranger.updateTopicRouteInfoFromNameServer(topic.name());
+            DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), "*");
+            List<MessageExt> received = collect(consumer);
+            await("three messages", () -> received.size() == 3);
+            await("the member, on the node that gets the commits", () -> stranger.findConsumerIdList(topic.name(), group) != null);
+            consumer.getOffsetStore().updateConsumeOffsetToBroker(topic.first(), 3, false);
+            consumer.shutdown();
+            await("no members", () -> stranger.findConsumerIdList(topic.name(), group) == null);
+
+            OffsetStore offsets = new RemoteBrokerOffsetStore(stranger, group);
+            offsets.updateConsumeOffsetToBroker(topic.first(), 1, true);
+            assertThat(offsets.readOffset(topic.first(), ReadOffsetType.READ_FROM_STORE)).isEqualTo(3);
+        }
+    }
+}
