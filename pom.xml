@@ -533,7 +533,8 @@
       <!-- The third tier: only the fault schedules of chaos-tests, and the fault tests of RocketMQ's clients. -->
       <id>chaos</id>
       <modules>
-        <module>chaos-tests/rocketmq</module>
+        <module>chaos-tests/rocketmq/client-5</module>
+        <module>chaos-tests/rocketmq/client-4</module>
       </modules>
       <properties>
         <test.surefire.skip>true</test.surefire.skip>

@@ -32,7 +32,7 @@ class LateCommitTest {
             DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), "*");
             List<MessageExt> received = collect(consumer);
             await("three messages", () -> received.size() == 3);
-            await("the member, on the node that gets the commits", () -> stranger.findConsumerIdList(topic.name(), group) != null);
+            await("the member", () -> stranger.findConsumerIdList(topic.name(), group) != null);
             consumer.getOffsetStore().updateConsumeOffsetToBroker(topic.first(), 3, false);
             consumer.shutdown();
             await("no members", () -> stranger.findConsumerIdList(topic.name(), group) == null);
