@@ -73,13 +73,20 @@ public final class ClassicGroupChecker {
         }
         Set<String> members = processingQueue.computeIfAbsent(call.queue(), queue -> new HashSet<>());
         if (!members.isEmpty()) {
-            findings.add(Kind.TWO_HOLDERS, stamp, call.member() + " began " + stamp + " while " + members + " processed queue " + call.queue());
+            findings.add(
+                    Kind.TWO_HOLDERS,
+                    stamp,
+                    call.member() + " began " + stamp + " while " + members + " processed queue " + call.queue());
         }
         members.add(call.member());
         if (call.key() != ClassicEvent.NO_KEY && outcome == Outcome.ACKNOWLEDGED && begunInOrder.add(stamp)) {
-            Stamp newest = newestOfKey.merge(call.key(), stamp, (known, next) -> known.compareTo(next) > 0 ? known : next);
+            Stamp newest =
+                    newestOfKey.merge(call.key(), stamp, (known, next) -> known.compareTo(next) > 0 ? known : next);
             if (!newest.equals(stamp)) {
-                findings.add(Kind.MISORDERED, stamp, stamp + " of key " + call.key() + " was first delivered after " + newest);
+                findings.add(
+                        Kind.MISORDERED,
+                        stamp,
+                        stamp + " of key " + call.key() + " was first delivered after " + newest);
             }
         }
     }
@@ -95,7 +102,8 @@ public final class ClassicGroupChecker {
 
     /** Samples that overlap in time may be in either order. */
     private void sampled(OffsetSampled sample) {
-        TreeMap<Long, OffsetSampled> raised = highest.computeIfAbsent(new Queue(sample.group(), sample.queue()), queue -> new TreeMap<>());
+        TreeMap<Long, OffsetSampled> raised =
+                highest.computeIfAbsent(new Queue(sample.group(), sample.queue()), queue -> new TreeMap<>());
         Map.Entry<Long, OffsetSampled> before = raised.lowerEntry(sample.asked());
         if (before != null && sample.offset() < before.getValue().offset()) {
             findings.add(Kind.OFFSET_WENT_BACK, sample + " began after " + before.getValue());
@@ -109,7 +117,8 @@ public final class ClassicGroupChecker {
         outcomes.forEach((stamp, outcome) -> {
             for (Group group : Group.values()) {
                 if (outcome == Outcome.ACKNOWLEDGED && !consumed.contains(new Delivery(group, stamp))) {
-                    findings.add(Kind.LOST, stamp, stamp + " was acknowledged, but group " + group + " never consumed it");
+                    findings.add(
+                            Kind.LOST, stamp, stamp + " was acknowledged, but group " + group + " never consumed it");
                 }
             }
         });

@@ -57,7 +57,9 @@ public final class ClusterLayout {
 
     /** Where RocketMQ clients begin. */
     public String nameServers() {
-        return nodes.stream().map(node -> node.host() + ":" + node.nameServerPort()).collect(Collectors.joining(";"));
+        return nodes.stream()
+                .map(node -> node.host() + ":" + node.nameServerPort())
+                .collect(Collectors.joining(";"));
     }
 
     void serveRocketMq() {

@@ -90,8 +90,8 @@ public final class ProcessCluster implements Cluster {
         layout.serveRocketMq();
         if (network != null) {
             for (NodeLayout node : layout.nodes()) {
-                network.open(node.id(), node.nameServerPort());
-                network.open(node.id(), node.rocketMqBrokerPort());
+                network.openForClients(node.id(), node.nameServerPort());
+                network.openForClients(node.id(), node.rocketMqBrokerPort());
             }
         }
     }

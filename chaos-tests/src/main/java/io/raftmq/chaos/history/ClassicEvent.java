@@ -16,12 +16,14 @@ public sealed interface ClassicEvent extends Event {
      *
      * @param key all messages of a key come from one sender, one at a time
      */
-    record Processing(long nanos, Group group, String member, Stamp stamp, int queue, int key) implements ClassicEvent {}
+    record Processing(long nanos, Group group, String member, Stamp stamp, int queue, int key)
+            implements ClassicEvent {}
 
     /** That listener is about to return. */
     record Processed(long nanos, Group group, String member, Stamp stamp, int queue, boolean succeeded)
             implements ClassicEvent {}
 
     /** A node responded with a group's committed offset to a request that began at {@code asked}. */
-    record OffsetSampled(long nanos, long asked, int node, Group group, int queue, long offset) implements ClassicEvent {}
+    record OffsetSampled(long nanos, long asked, int node, Group group, int queue, long offset)
+            implements ClassicEvent {}
 }

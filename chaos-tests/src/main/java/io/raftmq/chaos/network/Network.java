@@ -36,12 +36,21 @@ public final class Network implements AutoCloseable {
 
     /** Opens the way to a port of a node that listens at 127.0.0.1. */
     public void open(int node, int port) {
+        open(node, port, source);
+    }
+
+    /** The same for a port that no node connects to. That saves the search for each connection's owner, which is slow. */
+    public void openForClients(int node, int port) {
+        open(node, port, (from, to) -> Links.CLIENTS);
+    }
+
+    private void open(int node, int port, Source owners) {
         relays.add(new Relay(
                 node,
                 new InetSocketAddress(hostOf(node), port),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 links,
-                source,
+                owners,
                 Network::addressOf));
     }
 

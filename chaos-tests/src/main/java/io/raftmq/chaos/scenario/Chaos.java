@@ -1,6 +1,5 @@
 package io.raftmq.chaos.scenario;
 
-import io.raftmq.chaos.workload.RocketMqWorkload;
 import io.raftmq.chaos.cluster.ClassArchive;
 import io.raftmq.chaos.cluster.ClusterLayout;
 import io.raftmq.chaos.cluster.FileTree;
@@ -12,6 +11,7 @@ import io.raftmq.chaos.report.SoakReport;
 import io.raftmq.chaos.soak.Round;
 import io.raftmq.chaos.soak.RoundPlan;
 import io.raftmq.chaos.soak.WorkloadKind;
+import io.raftmq.chaos.workload.RocketMqWorkload;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

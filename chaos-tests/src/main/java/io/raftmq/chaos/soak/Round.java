@@ -83,7 +83,15 @@ public final class Round {
         // Names differ from run to run, so that a round can be repeated on the cluster that it was run on.
         String name = plan.number() + "-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
         boolean clocksDiffer = plan.faults().contains(FaultKind.CLOCK);
-        Site site = new Site(cluster.bootstrap(), cluster.layout().nameServers(), name, plan.seed(), epoch, plan.pace(), MAX_EVENTS, clocksDiffer);
+        Site site = new Site(
+                cluster.bootstrap(),
+                cluster.layout().nameServers(),
+                name,
+                plan.seed(),
+                epoch,
+                plan.pace(),
+                MAX_EVENTS,
+                clocksDiffer);
         try (RaftMqClient operator = RaftMqClient.connect(cluster.bootstrap())) {
             plan.workloads().forEach(kind -> workloads.add(kind.at(site)));
             RoundReport report = plan.isReplication() ? runReplication(site, operator) : runBasic(operator);

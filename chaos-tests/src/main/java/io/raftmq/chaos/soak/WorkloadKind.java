@@ -1,6 +1,5 @@
 package io.raftmq.chaos.soak;
 
-import io.raftmq.chaos.workload.RocketMqWorkload;
 import io.raftmq.chaos.workload.ClaimWorkload;
 import io.raftmq.chaos.workload.GroupWorkload;
 import io.raftmq.chaos.workload.LaneWorkload;
@@ -8,6 +7,7 @@ import io.raftmq.chaos.workload.LifecycleWorkload;
 import io.raftmq.chaos.workload.LogWorkload;
 import io.raftmq.chaos.workload.MetadataWorkload;
 import io.raftmq.chaos.workload.RetryWorkload;
+import io.raftmq.chaos.workload.RocketMqWorkload;
 import io.raftmq.chaos.workload.Site;
 import io.raftmq.chaos.workload.StreamWorkload;
 import io.raftmq.chaos.workload.TimerWorkload;
@@ -44,7 +44,9 @@ public enum WorkloadKind {
 
     /** Those that run unless others are named. */
     public static List<WorkloadKind> defaults() {
-        return Arrays.stream(values()).filter(kind -> kind != LIFECYCLE && kind != ROCKETMQ).toList();
+        return Arrays.stream(values())
+                .filter(kind -> kind != LIFECYCLE && kind != ROCKETMQ)
+                .toList();
     }
 
     /** A new one; it is not started. */

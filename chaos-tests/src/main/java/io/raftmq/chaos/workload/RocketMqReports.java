@@ -57,13 +57,32 @@ final class RocketMqReports {
             case "ready" -> senders = Integer.parseInt(words[1]);
             case "finished" -> finished = true;
             case "sending" -> history.sendInvoked(Stamp.parse(words[1]), -1);
-            case "acknowledged" -> acknowledged(Stamp.parse(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
+            case "acknowledged" ->
+                acknowledged(Stamp.parse(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
             case "unknown" -> history.sendUnknown(Stamp.parse(words[1]), words[2]);
             case "rolled-back" -> history.sendRefused(Stamp.parse(words[1]), "rolled back");
-            case "began" -> history.add(nanos -> new Processing(nanos, Group.valueOf(words[1]), words[2], Stamp.parse(words[3]), Integer.parseInt(words[4]), Integer.parseInt(words[5])));
-            case "ended" -> ended(Group.valueOf(words[1]), words[2], Stamp.parse(words[3]), Integer.parseInt(words[4]), Boolean.parseBoolean(words[5]));
+            case "began" ->
+                history.add(nanos -> new Processing(
+                        nanos,
+                        Group.valueOf(words[1]),
+                        words[2],
+                        Stamp.parse(words[3]),
+                        Integer.parseInt(words[4]),
+                        Integer.parseInt(words[5])));
+            case "ended" ->
+                ended(
+                        Group.valueOf(words[1]),
+                        words[2],
+                        Stamp.parse(words[3]),
+                        Integer.parseInt(words[4]),
+                        Boolean.parseBoolean(words[5]));
             case "sampling" -> asked.put(Integer.parseInt(words[1]), history.now());
-            case "sampled" -> sampled(Integer.parseInt(words[1]), Group.valueOf(words[2]), Integer.parseInt(words[3]), Long.parseLong(words[4]));
+            case "sampled" ->
+                sampled(
+                        Integer.parseInt(words[1]),
+                        Group.valueOf(words[2]),
+                        Integer.parseInt(words[3]),
+                        Long.parseLong(words[4]));
             default -> throw new IllegalArgumentException("unknown report: " + line);
         }
     }
@@ -108,7 +127,9 @@ final class RocketMqReports {
         if (!finished) {
             return Integer.MAX_VALUE;
         }
-        return groups.values().stream().mapToLong(progress -> progress.missing.size() + uncommitted(progress)).sum();
+        return groups.values().stream()
+                .mapToLong(progress -> progress.missing.size() + uncommitted(progress))
+                .sum();
     }
 
     private long uncommitted(Progress progress) {
@@ -118,8 +139,10 @@ final class RocketMqReports {
     }
 
     synchronized String describeLeft() {
-        StringBuilder text = new StringBuilder((finished ? "the queues end at " : "the clients are still sending; the queues end at ") + ends);
-        groups.forEach((group, progress) -> text.append("; group " + group + " lacks " + progress.missing.size() + " messages and committed " + progress.committed));
+        StringBuilder text = new StringBuilder(
+                (finished ? "the queues end at " : "the clients are still sending; the queues end at ") + ends);
+        groups.forEach((group, progress) -> text.append("; group " + group + " lacks " + progress.missing.size()
+                + " messages and committed " + progress.committed));
         return text.toString();
     }
 }

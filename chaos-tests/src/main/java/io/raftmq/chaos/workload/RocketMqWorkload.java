@@ -36,7 +36,8 @@ public final class RocketMqWorkload extends OneTopicWorkload {
     public static Path requireClients() {
         String file = System.getenv(CLIENTS);
         if (file == null || !Files.isReadable(Path.of(file))) {
-            throw new IllegalArgumentException("the rocketmq workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest (see docs/testing.md)");
+            throw new IllegalArgumentException(
+                    "the rocketmq workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest (see docs/testing.md)");
         }
         return Path.of(file);
     }
@@ -46,7 +47,8 @@ public final class RocketMqWorkload extends OneTopicWorkload {
         createTopic();
         try {
             Process started = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
                             "@" + requireClients(),
                             site.nameServers(),
                             topic,

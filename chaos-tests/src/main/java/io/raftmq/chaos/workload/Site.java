@@ -17,7 +17,15 @@ import java.util.Random;
  * @param maxEvents that one history holds
  * @param clocksDiffer whether the clocks of the cluster's nodes may be apart
  */
-public record Site(String bootstrap, String nameServers, String run, long seed, long epoch, int pace, int maxEvents, boolean clocksDiffer) {
+public record Site(
+        String bootstrap,
+        String nameServers,
+        String run,
+        long seed,
+        long epoch,
+        int pace,
+        int maxEvents,
+        boolean clocksDiffer) {
     /** Partitions of every topic: one led by each node of a small cluster. */
     public static final int PARTITIONS = 3;
 

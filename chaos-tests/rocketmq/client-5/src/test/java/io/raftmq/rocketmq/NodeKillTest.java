@@ -33,8 +33,10 @@ class NodeKillTest {
             String topic = Clients.name("orders");
             broker.raftmq("topic", "create", topic, "--partitions", "6");
             // The timeouts are for slow machines. They add no attempts.
-            Map<NodeRole, DefaultMQProducer> producers =
-                    NodeRole.producers(broker, victim, topic, producer -> { producer.setSendMsgTimeout(30_000); producer.setMqClientApiTimeout(30_000); });
+            Map<NodeRole, DefaultMQProducer> producers = NodeRole.producers(broker, victim, topic, producer -> {
+                producer.setSendMsgTimeout(30_000);
+                producer.setMqClientApiTimeout(30_000);
+            });
             try (Loops loops = new Loops()) {
                 producers.forEach((role, producer) -> keepSending(loops, role, producer, topic));
                 awaitMoreSends();
@@ -52,7 +54,8 @@ class NodeKillTest {
         sends.add(count);
         loops.add(1, number -> {
             try {
-                SendStatus status = producer.send(message(topic, "", "order " + number)).getSendStatus();
+                SendStatus status =
+                        producer.send(message(topic, "", "order " + number)).getSendStatus();
                 if (status != SendStatus.SEND_OK) {
                     failures.add(role + ": " + status);
                 }

@@ -19,8 +19,8 @@ enum NodeRole {
      * A started producer for each role of the node, with default settings except for those of {@code configure}. A client picks
      * its name server at random, so this starts producers until all roles have occurred. The caller shuts them down.
      */
-    static Map<NodeRole, DefaultMQProducer> producers(Broker broker, int node, String topic, Consumer<DefaultMQProducer> configure)
-            throws MQClientException {
+    static Map<NodeRole, DefaultMQProducer> producers(
+            Broker broker, int node, String topic, Consumer<DefaultMQProducer> configure) throws MQClientException {
         Map<NodeRole, DefaultMQProducer> producers = new EnumMap<>(NodeRole.class);
         for (int i = 0; i < MAX_PRODUCERS; i++) {
             DefaultMQProducer producer = new DefaultMQProducer(Clients.name("producers"));
@@ -53,7 +53,8 @@ enum NodeRole {
         if (broker.values("namesrv").get(node - 1).equals(client.findBrokerAddressInPublish("raftmq-2"))) {
             return SECOND_BROKER;
         }
-        String address = client.findBrokerAddressInSubscribe("raftmq", node, false).getBrokerAddr();
+        String address =
+                client.findBrokerAddressInSubscribe("raftmq", node, false).getBrokerAddr();
         return address.equals(client.findBrokerAddressInPublish("raftmq")) ? FIRST_BROKER : NAME_SERVER;
     }
 }

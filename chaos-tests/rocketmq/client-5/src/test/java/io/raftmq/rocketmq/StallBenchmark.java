@@ -63,15 +63,23 @@ class StallBenchmark {
             for (int pollMs : POLL_INTERVALS) {
                 startClients(broker, node, feed, pollMs, loops);
             }
-            List<StallMeter> meters = rows.values().stream().flatMap(List::stream).toList();
+            List<StallMeter> meters =
+                    rows.values().stream().flatMap(List::stream).toList();
             await("traffic on every key and queue", () -> meters.stream().allMatch(StallMeter::isFlowing));
             meters.forEach(StallMeter::reset);
             long struck = System.nanoTime();
             broker.cluster(fault, Integer.toString(node));
-            while (System.nanoTime() - struck < OBSERVE.toNanos() && !meters.stream().allMatch(StallMeter::hasRecovered)) {
+            while (System.nanoTime() - struck < OBSERVE.toNanos()
+                    && !meters.stream().allMatch(StallMeter::hasRecovered)) {
                 Thread.sleep(PAUSE_MS);
             }
-            System.out.printf(Locale.ROOT, "stalls: %s node %d, %.1f s after the first client started; a message every %d ms%n", fault, node, (struck - started) / 1e9, PAUSE_MS);
+            System.out.printf(
+                    Locale.ROOT,
+                    "stalls: %s node %d, %.1f s after the first client started; a message every %d ms%n",
+                    fault,
+                    node,
+                    (struck - started) / 1e9,
+                    PAUSE_MS);
             rows.forEach((row, ofRow) -> System.out.printf("stalls:   %-52s %s%n", row, StallMeter.summary(ofRow)));
             broker.cluster(repair, Integer.toString(node));
         } finally {
@@ -107,7 +115,8 @@ class StallBenchmark {
     }
 
     private static SendResult select(DefaultMQProducer producer, String topic, int key) throws Exception {
-        return producer.send(message(topic, "", "keyed"), (queues, message, argument) -> queues.get(key % queues.size()), key);
+        return producer.send(
+                message(topic, "", "keyed"), (queues, message, argument) -> queues.get(key % queues.size()), key);
     }
 
     private static void keepSending(Loops loops, StallMeter meter, Callable<SendResult> send) {
@@ -122,7 +131,8 @@ class StallBenchmark {
     }
 
     /** The only member of its group. It has the producer's instance name, and so its connections and routes. */
-    private void startConsumer(DefaultMQProducer producer, String topic, String row, boolean orderly) throws MQClientException {
+    private void startConsumer(DefaultMQProducer producer, String topic, String row, boolean orderly)
+            throws MQClientException {
         List<StallMeter> queues = new ArrayList<>();
         for (int i = 0; i < QUEUES; i++) {
             queues.add(meter(row));

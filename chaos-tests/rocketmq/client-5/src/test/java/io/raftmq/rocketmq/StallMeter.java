@@ -64,7 +64,10 @@ final class StallMeter {
             }
         }
         return String.format(Locale.ROOT, "longest stall %5.1f s", longest / 1e9)
-                + (failures == 0 ? "" : String.format(Locale.ROOT, ", %d failed sends, the last after %.1f s", failures, failing / 1e9))
+                + (failures == 0
+                        ? ""
+                        : String.format(
+                                Locale.ROOT, ", %d failed sends, the last after %.1f s", failures, failing / 1e9))
                 + (meters.stream().allMatch(StallMeter::hasRecovered) ? "" : " (NOT RECOVERED: a lower bound)");
     }
 }

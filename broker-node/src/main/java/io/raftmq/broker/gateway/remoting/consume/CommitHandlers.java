@@ -32,7 +32,12 @@ final class CommitHandlers {
     private final Rebalances rebalances;
     private final PushGroups pushGroups;
 
-    CommitHandlers(GatewayContext context, QueueCalls queues, GroupReporter reporter, Rebalances rebalances, PushGroups pushGroups) {
+    CommitHandlers(
+            GatewayContext context,
+            QueueCalls queues,
+            GroupReporter reporter,
+            Rebalances rebalances,
+            PushGroups pushGroups) {
         this.context = context;
         this.queues = queues;
         this.reporter = reporter;
@@ -122,9 +127,7 @@ final class CommitHandlers {
         if (member == null && !request.isOneWay()) {
             return ClassicAction.CLASSIC_OVERWRITE;
         }
-        boolean push = member != null
-                ? GroupAccess.isPush(member)
-                : pushGroups.contains(group);
+        boolean push = member != null ? GroupAccess.isPush(member) : pushGroups.contains(group);
         return push ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
     }
 }

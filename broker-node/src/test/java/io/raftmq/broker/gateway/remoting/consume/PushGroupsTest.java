@@ -50,6 +50,8 @@ class PushGroupsTest {
     }
 
     private static List<Member> members(String type) {
-        return List.of(new Member(GatewayClient.getDefaultInstance(), GatewayConsumer.newBuilder().setConsumeType(type).build()));
+        return List.of(new Member(
+                GatewayClient.getDefaultInstance(),
+                GatewayConsumer.newBuilder().setConsumeType(type).build()));
     }
 }

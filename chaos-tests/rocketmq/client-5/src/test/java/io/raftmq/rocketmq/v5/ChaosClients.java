@@ -94,7 +94,8 @@ public final class ChaosClients {
                 System.exit(0);
             }
         }
-        // An unlock that a fault swallowed blocks its queue for a minute. One more turn lets both members release their locks.
+        // An unlock that a fault swallowed blocks its queue for a minute. One more turn lets both members release their
+        // locks.
         for (Rejoiner rejoiner : rejoiners) {
             rejoiner.rejoin();
         }
@@ -112,14 +113,22 @@ public final class ChaosClients {
         keyed.start();
         for (int i = 0; i < keys; i++) {
             int key = i;
-            keepSending(loops, key, (stamp, message) -> acknowledged(stamp, keyed.send(message, (all, sent, argument) -> all.get(key % all.size()), key)));
+            keepSending(
+                    loops,
+                    key,
+                    (stamp, message) -> acknowledged(
+                            stamp, keyed.send(message, (all, sent, argument) -> all.get(key % all.size()), key)));
         }
-        TransactionMQProducer transactional = configure(new TransactionMQProducer(topic + "-transactions"), "transactions");
+        TransactionMQProducer transactional =
+                configure(new TransactionMQProducer(topic + "-transactions"), "transactions");
         transactional.setTransactionListener(new Decider());
         transactional.start();
         keepSending(loops, senders - 1, (stamp, message) -> {
             try {
-                int queue = transactional.sendMessageInTransaction(message, null).getMessageQueue().getQueueId();
+                int queue = transactional
+                        .sendMessageInTransaction(message, null)
+                        .getMessageQueue()
+                        .getQueueId();
                 if (decisions.get(stamp)) {
                     report("acknowledged", stamp, queue, -1);
                 }
@@ -132,7 +141,8 @@ public final class ChaosClients {
     }
 
     private interface Send {
-        void run(String stamp, Message message) throws MQClientException, MQBrokerException, RemotingException, InterruptedException;
+        void run(String stamp, Message message)
+                throws MQClientException, MQBrokerException, RemotingException, InterruptedException;
     }
 
     private void keepSending(Loops loops, int sender, Send send) {
@@ -200,7 +210,8 @@ public final class ChaosClients {
     }
 
     /** A start fails if the name server that the client picked does not respond. */
-    private DefaultMQPushConsumer startMember(String group, String member) throws MQClientException, InterruptedException {
+    private DefaultMQPushConsumer startMember(String group, String member)
+            throws MQClientException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             DefaultMQPushConsumer consumer = newMember(group, member);
             try {
@@ -217,7 +228,8 @@ public final class ChaosClients {
     }
 
     private DefaultMQPushConsumer newMember(String group, String member) throws MQClientException {
-        DefaultMQPushConsumer consumer = configure(new DefaultMQPushConsumer(topic + "-" + group), group + "-" + member);
+        DefaultMQPushConsumer consumer =
+                configure(new DefaultMQPushConsumer(topic + "-" + group), group + "-" + member);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setPersistConsumerOffsetInterval(500);
         // By default a consumer releases its locks while its listeners still run.
@@ -256,7 +268,8 @@ public final class ChaosClients {
     private void startSamplers(Loops loops) throws MQClientException {
         DefaultMQProducer idle = configure(new DefaultMQProducer(topic + "-sampler"), "sampler");
         idle.start();
-        MQClientAPIImpl api = idle.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+        MQClientAPIImpl api =
+                idle.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
         List<String> addresses = List.of(nameServers.split(";", -1));
         for (String address : addresses) {
             int node = addresses.indexOf(address) + 1;

@@ -27,7 +27,8 @@ class LateCommitTest {
             TestTopic topic = TestTopic.create(clients, 1);
             topic.send("paid", "one", "two");
             String group = name("late");
-            MQClientInstance stranger = clients.producer().getDefaultMQProducerImpl().getMqClientFactory();
+            MQClientInstance stranger =
+                    clients.producer().getDefaultMQProducerImpl().getMqClientFactory();
             stranger.updateTopicRouteInfoFromNameServer(topic.name());
             DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), "*");
             List<MessageExt> received = collect(consumer);
@@ -39,7 +40,8 @@ class LateCommitTest {
 
             OffsetStore offsets = new RemoteBrokerOffsetStore(stranger, group);
             offsets.updateConsumeOffsetToBroker(topic.first(), 1, true);
-            assertThat(offsets.readOffset(topic.first(), ReadOffsetType.READ_FROM_STORE)).isEqualTo(3);
+            assertThat(offsets.readOffset(topic.first(), ReadOffsetType.READ_FROM_STORE))
+                    .isEqualTo(3);
         }
     }
 }

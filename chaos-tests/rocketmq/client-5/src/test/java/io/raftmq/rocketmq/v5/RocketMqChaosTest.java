@@ -37,7 +37,8 @@ class RocketMqChaosTest {
     void nothingIsLostOrderHoldsAndOffsetsNeverGoBack() throws Exception {
         assumeTrue(Broker.isRaftMq(), "needs a cluster of its own");
         // A new directory, since deploy/chaos would resume the run in an old one.
-        Path report = Files.createTempDirectory(Files.createDirectories(Path.of("target", "chaos")), "rocketmq-").toAbsolutePath();
+        Path report = Files.createTempDirectory(Files.createDirectories(Path.of("target", "chaos")), "rocketmq-")
+                .toAbsolutePath();
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("raftmq.deploy"), "chaos").toString(),
                         "--workload=rocketmq",
@@ -50,7 +51,8 @@ class RocketMqChaosTest {
                 .redirectErrorStream(true);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         builder.environment().put("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory);
-        builder.environment().put("RAFTMQ_ROCKETMQ_CLIENTS", writeClientArguments().toString());
+        builder.environment()
+                .put("RAFTMQ_ROCKETMQ_CLIENTS", writeClientArguments().toString());
 
         List<String> lines = new ArrayList<>();
         Process chaos = builder.start();
@@ -66,16 +68,24 @@ class RocketMqChaosTest {
         String counted = lines.get(lines.size() - 2);
         for (String kind : KINDS) {
             boolean skipped = lines.stream().anyMatch(line -> line.contains("skipped: ") && line.contains(kind));
-            assertThat(skipped || counted.contains(kind + "=")).as("%s in: %s", kind, counted).isTrue();
+            assertThat(skipped || counted.contains(kind + "="))
+                    .as("%s in: %s", kind, counted)
+                    .isTrue();
         }
     }
 
     private Path writeClientArguments() throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
+        List<String> arguments = new ArrayList<>(
+                List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
         // The JVM's own warnings would go to standard output, among the reports.
         arguments.addAll(List.of("-Xlog:disable", "-Xlog:all=warning:stderr"));
         ClientEnvironment.PROPERTIES.forEach((key, value) -> arguments.add("-D" + key + "=" + value));
-        arguments.addAll(List.of("-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")), ChaosClients.class.getName()));
-        return Files.write(directory.resolve("clients.args"), arguments.stream().map(argument -> '"' + argument + '"').toList());
+        arguments.addAll(List.of(
+                "-cp",
+                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                ChaosClients.class.getName()));
+        return Files.write(
+                directory.resolve("clients.args"),
+                arguments.stream().map(argument -> '"' + argument + '"').toList());
     }
 }
