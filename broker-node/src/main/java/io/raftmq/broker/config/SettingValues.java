@@ -1,5 +1,7 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.client.wire.text.Booleans;
+import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,11 +63,12 @@ final class SettingValues {
     }
 
     boolean flag(Setting setting) {
-        String text = text(setting);
-        if (!text.equals("true") && !text.equals("false")) {
-            problem(setting, "'" + text + "' is not true or false");
+        try {
+            return Booleans.parse(text(setting));
+        } catch (ValueException e) {
+            problem(setting, String.valueOf(e.getMessage()));
+            return false;
         }
-        return text.equals("true");
     }
 
     /** One of the choices; the first when the text is none of them (which is among the problems then). */
@@ -94,8 +97,8 @@ final class SettingValues {
                 return number;
             }
             problem(setting, "'" + text + "' is out of range, " + SettingTable.range(setting));
-        } catch (IllegalArgumentException e) {
-            problem(setting, "'" + text + "' " + e.getMessage());
+        } catch (ValueException e) {
+            problem(setting, String.valueOf(e.getMessage()));
         }
         return setting.min();
     }

@@ -93,7 +93,7 @@ class BrokerConfigTest {
         texts.put("client.port", "99999");
         texts.put("log.segment.bytes", "12 parsecs");
         texts.put("net.idle-close", "10");
-        texts.put("topic.auto-create", "yes");
+        texts.put("topic.auto-create", "maybe");
         texts.put("cluster.initial", "1@a:1,b@c");
         texts.put("utterly.different.thing", "1");
         ConfigException e = catchThrowableOfType(ConfigException.class, () -> BrokerConfig.of(texts, Map.of()));
@@ -103,9 +103,9 @@ class BrokerConfigTest {
         assertThat(e.problems()).anyMatch(p -> p.startsWith("node.id: 'zero' is not a whole number"));
         assertThat(e.problems()).anyMatch(p -> p.startsWith("data.dir: is required"));
         assertThat(e.problems()).anyMatch(p -> p.startsWith("client.port: '99999' is out of range, 0 to 65535"));
-        assertThat(e.problems()).anyMatch(p -> p.startsWith("log.segment.bytes: '12 parsecs' is not a size"));
-        assertThat(e.problems()).anyMatch(p -> p.startsWith("net.idle-close: '10' is not a duration"));
-        assertThat(e.problems()).anyMatch(p -> p.startsWith("topic.auto-create: 'yes' is not true or false"));
+        assertThat(e.problems()).anyMatch(p -> p.startsWith("log.segment.bytes: '12 parsecs' is not a valid size"));
+        assertThat(e.problems()).anyMatch(p -> p.startsWith("net.idle-close: '10' is not a valid duration"));
+        assertThat(e.problems()).anyMatch(p -> p.startsWith("topic.auto-create: 'maybe' is not true or false"));
         assertThat(e.problems().stream().filter(p -> p.startsWith("cluster.initial")))
                 .hasSize(2);
     }

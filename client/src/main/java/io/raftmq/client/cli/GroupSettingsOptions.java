@@ -62,7 +62,8 @@ final class GroupSettingsOptions {
     /** A policy as it would be written on the command line. */
     static String text(RetryPolicy policy) {
         if (policy instanceof RetryPolicy.Exponential growing) {
-            return Units.text(growing.initial()) + "*" + growing.multiplier() + ".." + Units.text(growing.max());
+            return Units.jsonText(growing.initial()) + "*" + growing.multiplier() + ".."
+                    + Units.jsonText(growing.max());
         }
         List<Duration> delays = ((RetryPolicy.Ladder) policy).delays();
         return String.join(",", delays.stream().map(Units::text).toList());

@@ -1,50 +1,29 @@
 package io.raftmq.client.cli.support;
 
+import io.raftmq.client.wire.text.Durations;
+import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.client.wire.text.ValueException;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads durations (250ms, 5s, 10m, 2h, 3d, or none) and sizes (100, 64KiB, 1MiB, 10GiB, or none). */
+/** Adapts {@link Durations} and {@link Sizes} to picocli. */
 public final class Units {
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)");
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(B|KiB|MiB|GiB|TiB)?");
-
     private Units() {}
 
     public static Duration duration(String text) {
-        if (text.equals("none")) {
-            return Duration.ofMillis(-1);
+        try {
+            return Durations.parse(text);
+        } catch (ValueException e) {
+            throw new TypeConversionException(e.getMessage());
         }
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is not a valid duration; use 250ms, 5s, 10m, 2h or 3d");
-        }
-        long amount = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(amount);
-            case "s" -> Duration.ofSeconds(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            case "h" -> Duration.ofHours(amount);
-            default -> Duration.ofDays(amount);
-        };
     }
 
     static long size(String text) {
-        if (text.equals("none")) {
-            return -1;
-        }
-        Matcher matcher = SIZE.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is not a valid size; use 100, 64KiB, 1MiB or 10GiB");
-        }
-        String unit = matcher.group(2);
-        int shift = unit == null ? 0 : 10 * "BKMGT".indexOf(unit.charAt(0));
         try {
-            return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << shift);
-        } catch (ArithmeticException e) {
-            throw new TypeConversionException("'" + text + "' is too large");
+            return Sizes.parse(text);
+        } catch (ValueException e) {
+            throw new TypeConversionException(e.getMessage());
         }
     }
 
@@ -71,6 +50,11 @@ public final class Units {
 
     /** A duration as it would be written on the command line. */
     public static String text(Duration duration) {
+        return Durations.format(duration);
+    }
+
+    /** A duration within a JSON string, where scripts expect only days, seconds or milliseconds. */
+    public static String jsonText(Duration duration) {
         long millis = duration.toMillis();
         if (duration.isNegative()) {
             return "none";

@@ -24,7 +24,7 @@ class UnitsTest {
         assertThat(Units.size("64KiB")).isEqualTo(65_536);
         assertThat(Units.size("2TiB")).isEqualTo(2L << 40);
         assertThat(Units.size("none")).isEqualTo(-1);
-        assertThatThrownBy(() -> Units.size("1MB")).hasMessageContaining("not a valid size");
+        assertThatThrownBy(() -> Units.size("1Mbit")).hasMessageContaining("not a valid size");
         assertThatThrownBy(() -> Units.size("999999999999999TiB")).hasMessageContaining("too large");
     }
 
