@@ -42,7 +42,7 @@ public enum Setting {
             "listen.host",
             ValueKind.HOST,
             "127.0.0.1",
-            "The address all three ports are bound to; 0.0.0.0 binds every interface."),
+            "The address all ports are bound to; 0.0.0.0 binds every interface."),
     CLIENT_PORT(
             "client.port", ValueKind.INTEGER, "9711", 0, 65_535, "Port for clients. 0 picks a free port (for tests)."),
     CLIENT_TLS(

@@ -88,6 +88,7 @@ class StateHashModelTest {
         Set<Integer> allTypes = new TreeSet<>();
         for (Field type : RecordType.class.getDeclaredFields()) {
             if (!type.isSynthetic()) {
+                type.setAccessible(true);
                 allTypes.add(type.getInt(null));
             }
         }

@@ -63,8 +63,10 @@ class AdminGroupsTest {
 
         assertThat(run(new DeleteSubscriptionGroupCommand(), inCluster)).contains("success");
         assertThat(f.admin.fetchAllTopicList().getTopicList()).doesNotContain(deadLetters, "%RETRY%" + f.group);
-        assertThat(f.admin.getAllSubscriptionGroup(f.master(), 30_000).getSubscriptionGroupTable())
-                .doesNotContainKey(f.group);
+        if (Broker.isRaftMq()) { // RocketMQ with autoCreateSubscriptionGroup lists the group again
+            assertThat(f.admin.getAllSubscriptionGroup(f.master(), 30_000).getSubscriptionGroupTable())
+                    .doesNotContainKey(f.group);
+        }
     }
 
     @Test
@@ -132,6 +134,10 @@ class AdminGroupsTest {
         run(new UpdateSubGroupSubCommand(), "-c " + f.cluster + " -g " + copy);
         assertThat(run(new CloneGroupOffsetCommand(), "-s " + f.group + " -d " + copy + " -t " + f.topic))
                 .contains("success");
+        // The 4.9 tools find a group by the route of its retry topic, which RocketMQ creates only for a consumer.
+        f.admin.createAndUpdateTopicConfig(
+                f.master(), new org.apache.rocketmq.common.TopicConfig("%RETRY%" + copy, 1, 1, 6));
+        await("the copy's offsets", () -> f.committed(copy) >= 0);
         assertThat(f.committed(copy)).isEqualTo(2);
 
         if (Broker.isRaftMq()) { // RocketMQ 5 ignores the flag

@@ -57,6 +57,8 @@ class AdminTopicsTest {
         String topic = name("managed");
         String inCluster = "-c " + f.cluster + " -t " + topic;
         assertThat(run(new UpdateTopicSubCommand(), inCluster + " -r 1 -w 1")).contains("success");
+        // RocketMQ tells its name server of changes in the background, and two of them can overtake each other.
+        runUntil("\"readQueueNums\":1", TopicRouteSubCommand::new, "-t " + topic);
         assertThat(run(new UpdateTopicSubCommand(), inCluster + " -r 2 -w 2 -o true"))
                 .contains("success");
 

@@ -106,6 +106,9 @@ class ReadTest {
         consumer.subscribe(topic.name(), bad);
 
         assertThatThrownBy(() -> collect(consumer)).hasMessageContaining("CODE: 23");
+        if (!Broker.isRaftMq()) {
+            return; // RocketMQ serves a pull whose own expression does not compile
+        }
         DefaultMQPullConsumer puller = pullConsumer(name("bad"));
         // The client learns from a heartbeat's response that the broker knows SQL92.
         puller.maxOffset(topic.first());
