@@ -32,6 +32,7 @@ import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
+import io.raftmq.broker.request.admin.ListClientsHandler;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.routing.ForwardHandler;
 import io.raftmq.broker.routing.RoutedApi;
@@ -48,6 +49,7 @@ import io.raftmq.store.FaultHandler;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.RaftStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -252,7 +254,15 @@ final class NodeAssembly {
                 hosting.services(),
                 directory::identity,
                 access,
-                Map.of(ApiKey.FORWARD, new ForwardHandler(dispatcher, access), ApiKey.GATEWAY, peers::handle)));
+                Map.of(
+                        ApiKey.FORWARD,
+                        new ForwardHandler(dispatcher, access),
+                        ApiKey.GATEWAY,
+                        peers::handle,
+                        ApiKey.LIST_CLIENTS,
+                        new ListClientsHandler(
+                                hosting.services(),
+                                List.of(network.server()::clients, rocketMq == null ? List::of : rocketMq::clients)))));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.add(Handover.of(config, store, partitions), Handover::handOver);
         if (rocketMq != null) {

@@ -89,6 +89,37 @@ public interface Admin {
     /** Returns a group's progress in each partition of a topic. */
     List<GroupDescription.Progress> groupProgress(String group, String topic);
 
+    /**
+     * Returns the offsets, sizes and consumer groups of the partitions of some topics. A partition without a leader is
+     * waited for only briefly. For administrators.
+     *
+     * @param topics the topics, or an empty list for all; those that do not exist are left out
+     * @throws RaftMqException UNKNOWN_API if a broker predates this call
+     */
+    default PartitionUsage.Report usage(List<String> topics) {
+        throw new UnsupportedOperationException("usage");
+    }
+
+    /**
+     * Deletes the offsets of a group that has never subscribed, such as that of a {@link PullConsumer}.
+     * {@link #deleteGroup} does not know such a group. For administrators.
+     *
+     * @return whether the group had any offsets
+     * @throws RaftMqException INVALID_ARGUMENT if the group has subscribed; UNKNOWN_API if a broker predates this call
+     */
+    default boolean deleteOffsets(String group) {
+        throw new UnsupportedOperationException("deleteOffsets");
+    }
+
+    /**
+     * Returns the clients that are connected to a node. For administrators.
+     *
+     * @throws RaftMqException UNKNOWN_NODE; UNKNOWN_API if a broker predates this call
+     */
+    default List<ClientConnection> listClients(int nodeId) {
+        throw new UnsupportedOperationException("listClients");
+    }
+
     /** Deletes a consumer group and its offsets. */
     void deleteGroup(String group);
 

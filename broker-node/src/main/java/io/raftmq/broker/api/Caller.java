@@ -26,6 +26,9 @@ public interface Caller {
     /** Records the id that the client gave itself. Quotas apply to it. */
     void nameClient(String id);
 
+    /** Records the name and version of the client's software, where they are kept. */
+    default void nameSoftware(String software) {}
+
     /** The id that the client gave itself; empty if none. */
     String clientId();
 

@@ -3,9 +3,13 @@ package io.raftmq.broker.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.util.NetUtil;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.client.wire.proto.ClientInfo;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,6 +23,8 @@ public final class Connection implements Caller {
     /** Enough for a quick reader of many partitions to be kept busy. */
     private static final long MOST_COPIED = 8 << 20;
 
+    private static final int MAX_SOFTWARE_CHARS = 100;
+
     private final Channel channel;
     private final InetAddress address;
     private final RequestMemory memory;
@@ -30,6 +36,7 @@ public final class Connection implements Caller {
     private volatile boolean fromNode;
     private volatile boolean paused;
     private volatile String clientId = "";
+    private volatile String software = "";
 
     Connection(Channel channel, InetAddress address, RequestMemory memory, int maxInFlight, long maxInFlightBytes) {
         this.channel = channel;
@@ -73,6 +80,26 @@ public final class Connection implements Caller {
     @Override
     public void nameClient(String id) {
         clientId = id;
+    }
+
+    @Override
+    public void nameSoftware(String name) {
+        software = name.substring(0, Math.min(name.length(), MAX_SOFTWARE_CHARS));
+    }
+
+    /** This connection as a client of the native protocol. */
+    ClientInfo describe() {
+        Principal principal = session.principal();
+        return ClientInfo.newBuilder()
+                .setProtocol("native")
+                .setAddress(
+                        channel.remoteAddress() instanceof InetSocketAddress remote
+                                ? NetUtil.toSocketAddressString(remote)
+                                : "")
+                .setClientId(clientId)
+                .setUser(principal == null ? "" : principal.name())
+                .setSoftware(software)
+                .build();
     }
 
     @Override

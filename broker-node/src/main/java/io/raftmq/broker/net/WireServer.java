@@ -10,6 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
@@ -18,6 +19,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FrameDecoder;
 import io.raftmq.client.wire.FrameEncoder;
 import io.raftmq.client.wire.OutboundFrame;
+import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.store.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,6 +31,7 @@ import java.util.function.Consumer;
 
 /** The client port: listens, bounds connections and frames, and hands requests on. Thread-safe. */
 public final class WireServer implements AutoCloseable {
+    private static final AttributeKey<Connection> CONNECTION = AttributeKey.valueOf("raftmq.connection");
     private static final int BACKLOG = 1_024;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
@@ -89,6 +92,15 @@ public final class WireServer implements AutoCloseable {
     /** Connections open now. */
     public int openConnections() {
         return limits.open();
+    }
+
+    /** The connections of native clients, without those of other nodes. */
+    public List<ClientInfo> clients() {
+        return connections.stream()
+                .map(channel -> channel.attr(CONNECTION).get())
+                .filter(connection -> connection != null && !connection.isFromNode())
+                .map(Connection::describe)
+                .toList();
     }
 
     /** Bytes of requests that wait for their answers. */
@@ -198,6 +210,7 @@ public final class WireServer implements AutoCloseable {
         group.add(channel);
         Connection connection =
                 new Connection(channel, address, memory, settings.maxInFlight(), settings.maxInFlightBytes());
+        channel.attr(CONNECTION).set(connection);
         Arrival arrival = new Arrival(connection, logins, arrivals);
         channel.closeFuture().addListener(closed -> arrival.ended());
         long idle = settings.idleClose().toMillis();

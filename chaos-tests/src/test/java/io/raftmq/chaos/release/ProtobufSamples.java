@@ -23,6 +23,7 @@ import io.raftmq.client.wire.proto.RaftmqRetry;
 import io.raftmq.client.wire.proto.RaftmqScrub;
 import io.raftmq.client.wire.proto.RaftmqStory;
 import io.raftmq.client.wire.proto.RaftmqTx;
+import io.raftmq.client.wire.proto.RaftmqUsage;
 import io.raftmq.meta.proto.RaftmqMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ final class ProtobufSamples {
                         RaftmqGateway.getDescriptor(),
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
+                        RaftmqUsage.getDescriptor(),
                         RaftmqMeta.getDescriptor())
                 .forEach(this::add);
     }

@@ -2,6 +2,7 @@ package io.raftmq.client.admin;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.Audit;
+import io.raftmq.client.ClientConnection;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.DeadLetterFilter;
@@ -15,6 +16,7 @@ import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.OpenTransaction;
+import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.Quota;
 import io.raftmq.client.ScrubStatus;
@@ -59,6 +61,7 @@ public final class ClusterAdmin implements Admin {
     private final MessageCalls messages;
     private final LongFunction<AuditCalls> audits;
     private final UserCalls users;
+    private final UsageCalls usage;
 
     /** @param patience for one call with all its retries */
     public ClusterAdmin(ClusterCalls cluster, LeaderCalls leaders, Duration patience) {
@@ -74,6 +77,7 @@ public final class ClusterAdmin implements Admin {
         this.messages = new MessageCalls(topics, leaders, patience);
         this.audits = topicUid -> new AuditCalls(leaders, patience, topicUid);
         this.users = new UserCalls(metadata);
+        this.usage = new UsageCalls(metadata, leaders, patience);
     }
 
     @Override
@@ -164,6 +168,21 @@ public final class ClusterAdmin implements Admin {
     @Override
     public GroupSettings alterGroup(String group, GroupSettings change) {
         return groups.alter(group, change);
+    }
+
+    @Override
+    public PartitionUsage.Report usage(List<String> names) {
+        return usage.usage(names);
+    }
+
+    @Override
+    public boolean deleteOffsets(String group) {
+        return usage.deleteOffsets(group);
+    }
+
+    @Override
+    public List<ClientConnection> listClients(int nodeId) {
+        return usage.clients(nodeId);
     }
 
     @Override

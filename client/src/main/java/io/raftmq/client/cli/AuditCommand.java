@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "audit",
         description = {
-            "Checks a topic for lost or duplicated messages, using each producer session's sequence" + " numbers.",
-            "Exits with status 1 if it finds any."
+            "Checks a topic for lost or duplicated messages.",
+            "Uses each producer session's sequence numbers. Exits with status 1 if it finds any."
         },
         footer = {"", "Examples:", "  raftmq audit orders", "  raftmq audit orders --follow --every 5s --all"})
 final class AuditCommand implements Callable<Integer> {

@@ -44,6 +44,8 @@ final class ClusterCommand {
     int alter(
             @Option(
                             names = "--auto-create-topics",
+                            arity = "0..1",
+                            fallbackValue = "true",
                             paramLabel = "true|false",
                             description = "Create topics on first use")
                     @Nullable

@@ -5,26 +5,29 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Copies partitions to a stream: each one's backlog after the other, then all of them as they grow. */
 final class ConsumeRun {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(1);
+    /** A poll whose messages are all filtered out lasts this long before the position is checked again. */
+    private static final Duration BACKLOG_POLL = Duration.ofMillis(100);
+
     private static final long COMMIT_NANOS = 1_000_000_000;
 
     private static final long LOOK_FOR_PARTITIONS_NANOS = 2_000_000_000;
 
     private final PullConsumer consumer;
-    private final OutputStream out;
+    private final ConsumeOutput out;
     private final boolean commits;
     private final @Nullable Duration idleExit;
     private final Duration patience;
@@ -45,13 +48,13 @@ final class ConsumeRun {
      */
     ConsumeRun(
             PullConsumer consumer,
-            OutputStream out,
+            ConsumeOutput out,
             boolean commits,
             long count,
             @Nullable Duration idleExit,
             Duration patience) {
         this.consumer = consumer;
-        this.out = new BufferedOutputStream(out, 1 << 16);
+        this.out = out;
         this.commits = commits;
         this.left = count;
         this.idleExit = idleExit;
@@ -67,15 +70,24 @@ final class ConsumeRun {
     /**
      * Returns when the count is reached, nothing came for long enough, or it was stopped.
      *
+     * @param seek positions each partition once it is assigned
+     * @param until if not null, the run ends after the existing messages stored before this time
      * @throws RaftMqException TIMED_OUT if messages that are there did not come
      */
-    void run(Supplier<List<TopicPartition>> chosen) throws IOException {
+    void run(Supplier<List<TopicPartition>> chosen, Consumer<TopicPartition> seek, @Nullable Instant until)
+            throws IOException {
         List<TopicPartition> partitions = chosen.get();
         Map<TopicPartition, Long> behind = new HashMap<>();
         for (TopicPartition partition : partitions) {
             consumer.assign(List.of(partition));
-            readTo(consumer.endOffset(partition), partition);
+            seek.accept(partition);
+            long end = until == null ? consumer.endOffset(partition) : consumer.offsetAt(partition, until);
+            readTo(end, partition, until != null);
             behind.put(partition, printed.getOrDefault(partition, consumer.position(partition)));
+        }
+        if (until != null) {
+            flushAndCommit();
+            return;
         }
         if (goesOn()) {
             consumer.assign(partitions);
@@ -83,7 +95,7 @@ final class ConsumeRun {
         }
         lastMessage = System.nanoTime();
         while (goesOn() && (idleExit == null || !silentFor(idleExit))) {
-            step(pollTime());
+            step(pollTime(), Long.MAX_VALUE);
             if (goesOn() && System.nanoTime() - lastLook > LOOK_FOR_PARTITIONS_NANOS) {
                 addNewPartitions(chosen);
                 lastLook = System.nanoTime();
@@ -108,11 +120,14 @@ final class ConsumeRun {
     }
 
     /** Silence does not end this: the partition may be without a leader for a while. */
-    private void readTo(long end, TopicPartition partition) throws IOException {
+    private void readTo(long end, TopicPartition partition, boolean stopsAtEnd) throws IOException {
         lastMessage = System.nanoTime();
         while (goesOn() && consumer.position(partition) < end) {
-            step(LONGEST_POLL);
-            if (idleExit != null && silentFor(idleExit) && silentFor(patience)) {
+            long before = consumer.position(partition);
+            step(BACKLOG_POLL, stopsAtEnd ? end : Long.MAX_VALUE);
+            if (consumer.position(partition) > before) {
+                lastMessage = System.nanoTime();
+            } else if ((stopsAtEnd || (idleExit != null && silentFor(idleExit))) && silentFor(patience)) {
                 throw new RaftMqException(
                         FailureCode.TIMED_OUT,
                         true,
@@ -136,14 +151,13 @@ final class ConsumeRun {
         return Duration.ofNanos(System.nanoTime() - lastMessage);
     }
 
-    private void step(Duration longest) throws IOException {
+    private void step(Duration longest, long belowOffset) throws IOException {
         List<MessageView> messages = consumer.poll(longest);
         for (MessageView message : messages) {
-            if (left == 0) {
+            if (left == 0 || message.offset() >= belowOffset) {
                 break;
             }
-            out.write(message.body());
-            out.write('\n');
+            out.write(message);
             left--;
             printed.put(message.topicPartition(), message.offset() + 1);
             uncommitted.put(message.topicPartition(), message.offset() + 1);

@@ -9,6 +9,7 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +46,7 @@ final class DeadLetterCommand {
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
             @Option(
-                            names = "--max",
+                            names = {"-n", "--max", "--limit"},
                             paramLabel = "N",
                             defaultValue = "100",
                             description = "Maximum number to list; default 100")
@@ -78,7 +80,7 @@ final class DeadLetterCommand {
             @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group") String group,
             @Parameters(index = "1", paramLabel = "ID", description = "Message id") String id,
             @Option(
-                            names = "--topic",
+                            names = {"-t", "--topic"},
                             paramLabel = "TOPIC",
                             description = "Only this topic; default: all topics the group subscribes to")
                     @Nullable
@@ -129,8 +131,14 @@ final class DeadLetterCommand {
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which,
             @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
-                    boolean all) {
+                    boolean all,
+            @Mixin Confirmation confirmation)
+            throws IOException {
         checkMeant(which, all);
+        confirmation.ask(
+                root,
+                "Delete " + (filter(which).equals(DeadLetterFilter.all()) ? "all" : "the selected")
+                        + " dead letters of group " + group + "?");
         try (RaftMqClient client = root.connect()) {
             long deleted = client.admin().deleteDeadLetters(group, filter(which));
             root.print(Shown.of("deleted " + deleted, Json.map("deleted", deleted)));
@@ -193,7 +201,9 @@ final class DeadLetterCommand {
 
     /** Which dead letters are meant. */
     static final class Which {
-        @Option(names = "--topic", description = "Only this topic; default: all topics the group subscribes to")
+        @Option(
+                names = {"-t", "--topic"},
+                description = "Only this topic; default: all topics the group subscribes to")
         private @Nullable String topic;
 
         @Option(names = "--id", paramLabel = "ID", description = "Only the message with this id")

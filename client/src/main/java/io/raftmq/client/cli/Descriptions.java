@@ -246,6 +246,9 @@ final class Descriptions {
     }
 
     static String text(GroupSettings settings) {
+        if (settings.equals(GroupSettings.unchanged())) {
+            return "none (the group only commits offsets)";
+        }
         RetryPolicy retry = settings.retry();
         return "retry " + (retry == null ? "unknown" : GroupSettingsOptions.text(retry))
                 + ", max attempts " + settings.maxAttempts()

@@ -3,11 +3,11 @@ package io.raftmq.client.cli;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.wire.Printable;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -28,19 +28,26 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         PrintWriter err = command.getErr();
         err.println("raftmq: " + Printable.line(failure.getMessage()));
         CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
+        if (String.valueOf(failure.getMessage()).startsWith("Missing required subcommand")) {
+            err.print(command.getHelp().commandList());
+        }
         err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCodes.USAGE;
     }
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
+        root.finish();
+        if (failure instanceof IOException && "Broken pipe".equals(failure.getMessage())) {
+            return ExitCodes.BROKEN_PIPE;
+        }
         // What was printed before the failure comes before it.
         command.getOut().flush();
         PrintWriter err = command.getErr();
-        String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        String message = root.explain(failure);
         if (root.json()) {
             Map<String, Object> body = new LinkedHashMap<>();
-            body.put("error", failure instanceof RaftMqException e ? e.code().name() : "FAILED");
+            body.put("error", code(failure));
             body.put("message", message);
             err.println(Json.text(body));
         } else {
@@ -52,5 +59,10 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             trace.toString().lines().map(Printable::lines).forEach(err::println);
         }
         return ExitCodes.of(failure);
+    }
+
+    /** The value of the JSON key {@code error}. */
+    static String code(Throwable failure) {
+        return failure instanceof RaftMqException e ? e.code().name() : "FAILED";
     }
 }

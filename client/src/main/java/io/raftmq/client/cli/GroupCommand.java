@@ -9,14 +9,18 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,10 +48,21 @@ final class GroupCommand {
     }
 
     @Command(description = "Lists all consumer groups.")
-    int list() {
+    int list(
+            @Option(
+                            names = {"-l", "--details"},
+                            description =
+                                    "Add mode, members, lag, dead letters and topics; the default on a terminal without --json")
+                    boolean details) {
         try (RaftMqClient client = root.connect()) {
-            List<String> names = client.admin().listGroups();
-            if (root.json() || !names.isEmpty()) {
+            SortedSet<String> names = new TreeSet<>(client.admin().listGroups());
+            Usage usage = Usage.ifAvailable(root, client.admin(), List.of());
+            if (usage != null) {
+                names.addAll(usage.groupNames());
+            }
+            if (details || (root.terminal().out() && !root.json())) {
+                root.print(Usage.groups(client.admin(), names, usage));
+            } else if (root.json() || !names.isEmpty()) {
                 root.print(Shown.of(String.join("\n", names), names));
             }
         }
@@ -58,7 +73,7 @@ final class GroupCommand {
     int describe(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String name,
             @Option(
-                            names = "--topic",
+                            names = {"-t", "--topic"},
                             paramLabel = "TOPIC",
                             description =
                                     "Only this topic; default: the subscribed topics, or all topics if there are none")
@@ -86,7 +101,12 @@ final class GroupCommand {
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable GroupSettingsOptions settings) {
         try (RaftMqClient client = root.connect()) {
-            GroupSettings now = client.admin().alterGroup(group, GroupSettingsOptions.change(settings));
+            GroupSettings change = GroupSettingsOptions.change(settings);
+            boolean isNew = client.admin().describeGroup(group).isEmpty();
+            GroupSettings now = client.admin().alterGroup(group, change);
+            if (isNew) {
+                root.warn("no consumer has joined a group named " + group + " yet; the settings apply when one does");
+            }
             root.print(Shown.of("group " + group + ": " + Descriptions.text(now), Descriptions.json(now)));
         }
         return ExitCodes.OK;
@@ -98,12 +118,15 @@ final class GroupCommand {
     int resetOffset(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @Option(
-                            names = "--topic",
+                            names = {"-t", "--topic"},
                             paramLabel = "TOPIC",
                             required = true,
                             description = "Topic whose offsets are reset")
                     String topic,
-            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; default: all")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Only this partition; default: all")
                     @Nullable
                     Integer partition,
             @Option(
@@ -131,7 +154,7 @@ final class GroupCommand {
     int skip(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @Option(
-                            names = "--topic",
+                            names = {"-t", "--topic"},
                             paramLabel = "TOPIC",
                             required = true,
                             description = "Topic whose backlog is skipped")
@@ -175,12 +198,35 @@ final class GroupCommand {
     }
 
     @Command(description = "Deletes a group and its offsets.")
-    int delete(@Parameters(paramLabel = "GROUP", description = "Consumer group") String group) {
+    int delete(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Mixin Confirmation confirmation)
+            throws IOException {
+        confirmation.ask(root, "Delete group " + group + " with its offsets and dead letters?");
         try (RaftMqClient client = root.connect()) {
-            client.admin().deleteGroup(group);
+            Admin admin = client.admin();
+            Optional<GroupDescription> known = admin.describeGroup(group);
+            boolean hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
+                            .orElse(true)
+                    && deleteOffsets(admin, group);
+            if (known.isPresent() || !hadOffsets) {
+                admin.deleteGroup(group);
+            }
             root.print(Shown.of("deleted " + group, Json.map("deleted", group)));
         }
         return ExitCodes.OK;
+    }
+
+    /** Older brokers cannot delete the offsets of a group that never subscribed. */
+    private static boolean deleteOffsets(Admin admin, String group) {
+        try {
+            return admin.deleteOffsets(group);
+        } catch (RaftMqException e) {
+            if (e.code() == FailureCode.UNKNOWN_API || e.code() == FailureCode.INVALID_ARGUMENT) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** A group that only commits offsets subscribes to nothing: then each topic is asked whether the group was there. */

@@ -51,7 +51,10 @@ final class MessageCommand {
                     + " not found.")
     int get(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Partition; use with TOPIC and --offset")
                     @Nullable
                     Integer partition,
             @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
@@ -94,7 +97,10 @@ final class MessageCommand {
                     @Nullable
                     String from,
             @Option(names = "--to", paramLabel = "TIME", description = "Stored before this time") @Nullable String to,
-            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; default: all")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Only this partition; default: all")
                     @Nullable
                     Integer partition,
             @Option(
@@ -104,7 +110,10 @@ final class MessageCommand {
                                     "Tag filter ('a || b') or SQL filter ('sql: ...'); not with --key or --unique-id")
                     @Nullable
                     String filter,
-            @Option(names = "--limit", paramLabel = "N", description = "Maximum number of results; default 100")
+            @Option(
+                            names = {"-n", "--limit"},
+                            paramLabel = "N",
+                            description = "Maximum number of results; default 100")
                     @Nullable
                     Integer limit) {
         MessageQuery query = new MessageQuery(
@@ -131,7 +140,10 @@ final class MessageCommand {
             })
     int trace(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Partition; use with TOPIC and --offset")
                     @Nullable
                     Integer partition,
             @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
@@ -173,14 +185,17 @@ final class MessageCommand {
     @Command(description = "Redelivers one message to one group, with the attempt count reset.")
     int redeliver(
             @Parameters(paramLabel = "ID|TOPIC", description = "Message id, or a topic name") String idOrTopic,
-            @Option(names = "--partition", paramLabel = "N", description = "Partition; use with TOPIC and --offset")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Partition; use with TOPIC and --offset")
                     @Nullable
                     Integer partition,
             @Option(names = "--offset", paramLabel = "N", description = "Offset; use with TOPIC and --partition")
                     @Nullable
                     Long offset,
             @Option(
-                            names = "--group",
+                            names = {"-g", "--group"},
                             paramLabel = "GROUP",
                             required = true,
                             description = "Consumer group to redeliver to")
@@ -204,7 +219,7 @@ final class MessageCommand {
                 shown(message).json());
     }
 
-    private static Shown shown(MessageView message) {
+    static Shown shown(MessageView message) {
         String text = new Table("id", message.id().toString())
                 .row("topic", message.topic())
                 .row("partition", message.partition())

@@ -5,50 +5,110 @@ import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
-import io.raftmq.client.cli.support.SendTally;
-import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.wire.FilterSlips;
-import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Sends lines. */
 @Command(
         name = "produce",
         description = {
-            "Sends each line of a file as a message.",
-            "Each line is sent byte for byte, without its newline; an empty line is an empty message."
+            "Sends each BODY argument, or each line of a file, as a message.",
+            "A line is sent byte for byte, without its newline; an empty line is an empty message."
         },
         footer = {
             "",
             "Examples:",
-            "  raftmq produce --topic orders --file orders.jsonl",
-            "  seq 1000 | raftmq produce --topic numbers --file - --partition 0"
+            "  raftmq produce orders 'hello' --key order-17 --property region=eu --print-ids",
+            "  raftmq produce orders --file orders.jsonl",
+            "  raftmq produce invoices --file invoice.pdf --whole",
+            "  seq 1000 | raftmq produce --topic numbers --partition 0"
         })
 final class ProduceCommand implements Callable<Integer> {
-    private static final int MAX_LINE_BYTES = 32 << 20;
-
     private final RootCommand root;
 
-    @Option(names = "--topic", required = true, description = "Topic to send to")
-    private String topic = "";
+    @Parameters(
+            paramLabel = "TOPIC [BODY]",
+            description = "Topic to send to, unless --topic is given, and the message bodies")
+    private List<String> arguments = new ArrayList<>();
 
     @Option(
-            names = "--file",
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            description = "Alternative to the TOPIC argument")
+    private @Nullable String topicOption;
+
+    @Option(names = "--body", paramLabel = "BODY", description = "Alternative to a BODY argument; repeatable")
+    private List<String> bodyOptions = new ArrayList<>();
+
+    @Option(
+            names = {"-f", "--file"},
             paramLabel = "FILE|-",
             description = "File to send, or - for standard input (the default)")
-    private String file = "-";
+    private @Nullable String file;
 
-    @Option(names = "--partition", description = "Partition to send to; default: round-robin over all partitions")
+    @Option(names = "--whole", description = "Send the whole file as one message")
+    private boolean whole;
+
+    @Option(
+            names = "--text",
+            description = "Treat the file as text: remove a byte order mark, convert UTF-16 to UTF-8, and split"
+                    + " lines at CRLF too")
+    private boolean text;
+
+    @Option(
+            names = "--print-ids",
+            description = "Print each message's id, partition and offset when it is acknowledged")
+    private boolean printIds;
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "Partition to send to; default: round-robin over all partitions")
     private int partition = -1;
+
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "KEY",
+            description = "Lookup key for every message; repeatable")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(
+            names = "--partition-key",
+            paramLabel = "KEY",
+            description = "Messages with the same partition key go to the same partition")
+    private @Nullable String partitionKey;
+
+    @Option(
+            names = {"-H", "--property"},
+            paramLabel = "NAME=VALUE",
+            description = "Property for every message; repeatable")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(names = "--unique-id", paramLabel = "ID", description = "Unique id of a single message, for lookups")
+    private @Nullable String uniqueId;
+
+    @Option(
+            names = "--dedupe-key",
+            paramLabel = "KEY",
+            description = "Dedupe key of a single message; a repeat within the topic's dedupe window is not stored")
+    private @Nullable String dedupeKey;
 
     @Option(names = "--tag", description = "Tag for every message")
     private @Nullable String tag;
@@ -70,6 +130,12 @@ final class ProduceCommand implements Callable<Integer> {
     @Option(names = "--delay", paramLabel = "DURATION", description = "Delivery delay, e.g. 30s; at most 366d")
     private @Nullable Duration delay;
 
+    @Option(names = "--deliver-at", paramLabel = "TIME", description = "Delivery time, e.g. 2026-01-31T12:00:00Z")
+    private @Nullable String deliverAt;
+
+    @Option(names = "--delay-level", paramLabel = "N", description = "RocketMQ delay level, 1 (1s) to 18 (2h)")
+    private @Nullable Integer delayLevel;
+
     @Option(names = "--compression", description = "Compression codec: ${COMPLETION-CANDIDATES}; default NONE")
     private Compression compression = Compression.NONE;
 
@@ -79,54 +145,109 @@ final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (tag != null && FilterSlips.isHardToMatch(tag)) {
-            root.warn("tag [" + tag + "] " + FilterSlips.HARD_TO_MATCH);
+        List<String> bodies = new ArrayList<>(arguments);
+        if (topicOption == null && bodies.isEmpty()) {
+            throw new IllegalArgumentException("name a topic, as in 'raftmq produce orders'");
         }
-        SendTally tally = new SendTally();
+        String topic = topicOption != null ? topicOption : bodies.remove(0);
+        bodies.addAll(bodyOptions);
+        checkOptions(!bodies.isEmpty());
+        Instant due = deliverAt == null ? null : Positions.time(deliverAt);
+        var unused = message(topic, due, new byte[0]); // refuses invalid options before any input is read
         ProducerOptions options = ProducerOptions.builder()
                 .deliveryTimeout(root.timeout())
                 .maxBlock(root.timeout())
                 .bufferBytes(128L << 20)
-                .maxMessageBytes(MAX_LINE_BYTES)
+                .maxMessageBytes(ProduceInput.MAX_BYTES)
                 .compression(compression)
                 .build();
-        try (InputStream in = open();
+        boolean isTyped =
+                bodies.isEmpty() && readsStandardInput() && root.terminal().in();
+        ProduceRun run = new ProduceRun(root, printIds);
+        try (var unusedHook = new OnInterrupt(run::interrupt);
+                InputStream in = open();
                 RaftMqClient client = root.connect();
                 Producer producer = client.producer(options)) {
-            send(new LineReader(in, MAX_LINE_BYTES), producer, tally);
-            producer.flush();
+            run.send(
+                    input(bodies, in),
+                    body -> message(topic, due, body),
+                    producer,
+                    root.terminal().err() && !isTyped && !printIds);
         }
-        root.print(Shown.of(
-                "sent=" + tally.sent() + " acked=" + tally.acked() + " failed=" + tally.failed(),
-                Json.map("sent", tally.sent(), "acked", tally.acked(), "failed", tally.failed())));
-        Throwable failure = tally.firstFailure();
-        if (failure != null) {
-            root.progress().println("raftmq: first failure: " + Printable.line(failure.getMessage()));
-            return ExitCodes.of(failure);
+        return run.finish();
+    }
+
+    private void checkOptions(boolean hasBodies) {
+        if (hasBodies && (file != null || whole)) {
+            throw new IllegalArgumentException("give either message bodies or a file, not both");
         }
-        return ExitCodes.OK;
+        if (Stream.of(delay, deliverAt, delayLevel).filter(Objects::nonNull).count() > 1) {
+            throw new IllegalArgumentException("use only one of --delay, --deliver-at and --delay-level");
+        }
+        if (delay != null && delay.isNegative()) {
+            throw new IllegalArgumentException("--delay needs a duration such as 30s; omit it for no delay");
+        }
+        if (tag != null && FilterSlips.isHardToMatch(tag)) {
+            root.warn("tag [" + tag + "] " + FilterSlips.HARD_TO_MATCH);
+        }
+    }
+
+    private boolean readsStandardInput() {
+        return file == null || file.equals("-");
     }
 
     private InputStream open() throws IOException {
-        return file.equals("-") ? root.in() : Files.newInputStream(Path.of(file));
+        if (file == null || readsStandardInput()) {
+            return root.in();
+        }
+        if (Files.isDirectory(Path.of(file))) {
+            throw new IOException(file + ": is a directory");
+        }
+        return Files.newInputStream(Path.of(file));
     }
 
-    /** Ends early when a send has failed: what follows would most likely fail too, or leave a hole behind. */
-    private void send(LineReader lines, Producer producer, SendTally tally) throws IOException {
-        byte[] line = lines.next();
-        while (line != null && tally.failed() == 0) {
-            Message.Builder message = Message.builder(topic)
-                    .body(line)
-                    .partition(partition)
-                    .tag(tag)
-                    .messageGroup(messageGroup)
-                    .priority(priority)
-                    .timeToLive(timeToLive);
-            if (delay != null) {
-                message.delay(delay);
-            }
-            tally.add(producer.sendAsync(message.build()));
-            line = lines.next();
+    private ProduceInput input(List<String> bodies, InputStream in) throws IOException {
+        ProduceInput input;
+        if (!bodies.isEmpty()) {
+            input = ProduceInput.of(bodies.stream()
+                    .map(body -> body.getBytes(StandardCharsets.UTF_8))
+                    .toList());
+        } else {
+            input = whole ? ProduceInput.whole(in, text) : ProduceInput.lines(in, text, root::warn);
         }
+        if (uniqueId == null && dedupeKey == null) {
+            return input;
+        }
+        // Under one dedupe key, all messages but the first would be dropped.
+        byte[] only = input.next();
+        if (only != null && input.next() != null) {
+            throw new IllegalArgumentException(
+                    "--unique-id and --dedupe-key identify one message, but the input has several; nothing was sent");
+        }
+        return ProduceInput.of(only == null ? List.of() : List.of(only));
+    }
+
+    private Message message(String topic, @Nullable Instant due, byte[] body) {
+        Message.Builder message = Message.builder(topic)
+                .body(body)
+                .partition(partition)
+                .partitionKey(partitionKey)
+                .tag(tag)
+                .uniqueId(uniqueId)
+                .messageGroup(messageGroup)
+                .priority(priority)
+                .timeToLive(timeToLive)
+                .deliverAt(due);
+        keys.forEach(message::key);
+        properties.forEach(message::property);
+        if (dedupeKey != null) {
+            message.dedupeKey(dedupeKey);
+        }
+        if (delay != null) {
+            message.delay(delay);
+        } else if (delayLevel != null) {
+            message.delayLevel(delayLevel);
+        }
+        return message.build();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Json;
@@ -57,10 +58,16 @@ final class QuotaCommand {
                             description = "Receive limit in bytes/s")
                     @Nullable
                     Long receiveBytes) {
+        if ((sendMessages != null && sendMessages < 0) || (receiveMessages != null && receiveMessages < 0)) {
+            throw new IllegalArgumentException("a rate must not be negative; omit it for no limit");
+        }
         Quota quota = new Quota(
                 kind, name, limit(sendMessages), limit(sendBytes), limit(receiveMessages), limit(receiveBytes));
         try (RaftMqClient client = root.connect()) {
             client.admin().setQuota(quota);
+            if (!name.equals(Quota.EACH) && isUnknown(client.admin(), kind, name)) {
+                root.warn("there is no " + text(kind) + " " + name + " yet; the quota applies once there is");
+            }
             root.print(shown(List.of(quota)));
         }
         return ExitCodes.OK;
@@ -83,6 +90,11 @@ final class QuotaCommand {
             root.print(Shown.of("deleted the quota of " + text(kind) + " " + name, Json.map("deleted", name)));
         }
         return ExitCodes.OK;
+    }
+
+    private static boolean isUnknown(Admin admin, Quota.Kind kind, String name) {
+        return (kind == Quota.Kind.TOPIC && admin.describeTopic(name).isEmpty())
+                || (kind == Quota.Kind.GROUP && admin.describeGroup(name).isEmpty());
     }
 
     private static Shown shown(List<Quota> quotas) {

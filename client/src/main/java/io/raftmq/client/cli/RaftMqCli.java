@@ -19,8 +19,19 @@ public final class RaftMqCli {
     private final InputStream in;
     private final OutputStream out;
     private final OutputStream err;
+    private final Surroundings surroundings;
 
     RaftMqCli(Function<ClientOptions, RaftMqClient> connector, InputStream in, OutputStream out, OutputStream err) {
+        this(connector, in, out, err, Surroundings.of(Terminal.NONE, false));
+    }
+
+    RaftMqCli(
+            Function<ClientOptions, RaftMqClient> connector,
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            Surroundings surroundings) {
+        this.surroundings = surroundings;
         this.connector = connector;
         this.in = in;
         this.out = out;
@@ -34,31 +45,44 @@ public final class RaftMqCli {
                 RaftMqClient::connect,
                 System.in,
                 new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err));
+                new FileOutputStream(FileDescriptor.err),
+                Surroundings.of(Terminal.ofThisProcess(), true));
         System.exit(cli.run(args));
     }
 
     /** Runs one command within this process, without any standard input; answers its exit code. */
     public static int run(OutputStream out, OutputStream err, String... args) {
-        return new RaftMqCli(RaftMqClient::connect, InputStream.nullInputStream(), out, err).run(args);
+        return new RaftMqCli(
+                        RaftMqClient::connect,
+                        InputStream.nullInputStream(),
+                        out,
+                        err,
+                        Surroundings.of(Terminal.NONE, true))
+                .run(args);
     }
 
     int run(String... args) {
         PrintWriter text = new PrintWriter(out, false, StandardCharsets.UTF_8);
         PrintWriter errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
-        RootCommand root = new RootCommand(connector, in, out, text, errors);
-        CommandLine line = new CommandLine(root, new CommandFactory(root))
+        RootCommand root = new RootCommand(connector, in, out, text, errors, surroundings);
+        CommandLine line = Commands.neededFor(root, args)
                 .setOut(text)
                 .setErr(errors)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)
+                .setExecutionStrategy(parsed -> {
+                    root.parsed(parsed);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
                 .setParameterExceptionHandler(new Failures(root))
                 .setExecutionExceptionHandler(new Failures(root))
                 .registerConverter(Duration.class, Units::duration);
+        HelpCommand.layOut(line);
         try {
             return line.execute(args);
         } finally {
+            root.finish();
             text.flush();
             errors.flush();
         }

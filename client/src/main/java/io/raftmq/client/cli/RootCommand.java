@@ -3,23 +3,32 @@ package io.raftmq.client.cli;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Credentials;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TlsOptions;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** The options that every command takes, and what commands share: the way to the cluster and to the terminal. */
@@ -29,29 +38,7 @@ import picocli.CommandLine.ScopeType;
         version = "raftmq 0.1.0",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
-            HelpCommand.class,
-            ServerCommand.class,
-            StandaloneCommand.class,
-            ClusterCommand.class,
-            TopicCommand.class,
-            GroupCommand.class,
-            ProduceCommand.class,
-            ConsumeCommand.class,
-            MessageCommand.class,
-            TimerCommand.class,
-            TransactionCommand.class,
-            DeadLetterCommand.class,
-            BenchCommand.class,
-            NodeCommand.class,
-            QuotaCommand.class,
-            UserCommand.class,
-            ClaimCommand.class,
-            AuditCommand.class,
-            PartitionCommand.class,
-            LeaderCommand.class
-        })
+        synopsisSubcommandLabel = "COMMAND")
 final class RootCommand {
     /** The first three nodes that {@code deploy/cluster} starts. */
     static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9711,127.0.0.1:9712,127.0.0.1:9713";
@@ -61,6 +48,19 @@ final class RootCommand {
     private final OutputStream bytes;
     private final PrintWriter text;
     private final PrintWriter progress;
+    private final Surroundings surroundings;
+    /** The long names, without dashes, of the options on the command line. */
+    private final Set<String> given = new HashSet<>();
+
+    private @Nullable Reachability reachability;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            defaultValue = "${env:RAFTMQ_PROFILE}",
+            description = "Use the connection options saved by 'raftmq profile set'. Default: RAFTMQ_PROFILE")
+    private @Nullable String profile;
 
     @Option(
             names = {"-b", "--bootstrap"},
@@ -146,7 +146,9 @@ final class RootCommand {
             InputStream in,
             OutputStream bytes,
             PrintWriter text,
-            PrintWriter progress) {
+            PrintWriter progress,
+            Surroundings surroundings) {
+        this.surroundings = surroundings;
         this.connector = connector;
         this.in = in;
         this.bytes = bytes;
@@ -154,7 +156,64 @@ final class RootCommand {
         this.progress = progress;
     }
 
+    /** Records which options were typed, because they take precedence over a profile. */
+    void parsed(ParseResult result) {
+        for (ParseResult level = result; level != null; level = level.subcommand()) {
+            level.matchedOptions()
+                    .forEach(option -> given.add(option.longestName().substring(2)));
+        }
+    }
+
+    /** The connection options on the command line, as a profile stores them. */
+    Map<String, String> givenConnectionOptions() {
+        Map<String, String> options = new TreeMap<>();
+        Json.map(
+                        "bootstrap", bootstrap,
+                        "tls", tls,
+                        "tls-authority", tlsAuthority,
+                        "tls-certificate", tlsCertificate,
+                        "tls-key", tlsKey,
+                        "user", user,
+                        "password-file", passwordFile,
+                        "key-file", keyFile)
+                .forEach((key, value) -> {
+                    if (given.contains(key)) {
+                        options.put(key, String.valueOf(value instanceof Path path ? path.toAbsolutePath() : value));
+                    }
+                });
+        return options;
+    }
+
+    private void useProfile(String name) {
+        Map<String, String> saved;
+        try {
+            saved = profiles().read(name);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read profile " + name + ": " + explain(e), e);
+        }
+        saved.keySet().removeAll(given);
+        if (given.contains("user") || given.contains("key-file")) {
+            saved.keySet().removeAll(Set.of("user", "password-file", "key-file"));
+        }
+        saved.forEach((key, value) -> {
+            switch (key) {
+                case "bootstrap" -> bootstrap = value;
+                case "tls" -> tls = !value.equalsIgnoreCase("false");
+                case "tls-authority" -> tlsAuthority = Path.of(value);
+                case "tls-certificate" -> tlsCertificate = Path.of(value);
+                case "tls-key" -> tlsKey = Path.of(value);
+                case "user" -> user = value;
+                case "password-file" -> passwordFile = Path.of(value);
+                case "key-file" -> keyFile = Path.of(value);
+                default -> throw new IllegalStateException(key);
+            }
+        });
+    }
+
     RaftMqClient connect() {
+        if (profile != null && !profile.isEmpty()) {
+            useProfile(profile);
+        }
         Duration connect = timeout.compareTo(Duration.ofSeconds(3)) < 0 ? timeout : Duration.ofSeconds(3);
         ClientOptions.Builder options =
                 ClientOptions.builder(bootstrap).connectTimeout(connect).adminTimeout(timeout);
@@ -172,7 +231,49 @@ final class RootCommand {
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return connector.apply(options.build());
+        ClientOptions built = options.build();
+        if (surroundings.probes() && reachability == null) {
+            reachability = new Reachability(built.bootstrap());
+            // A program that asked for JSON expects nothing else on standard error.
+            if (!json || terminal().err()) {
+                reachability.watch(problem -> warn(problem + ". Retrying for up to " + Units.text(timeout)));
+            }
+        }
+        return connector.apply(built);
+    }
+
+    /** The command has ended: nothing more is printed in the background. */
+    void finish() {
+        if (reachability != null) {
+            reachability.close();
+        }
+    }
+
+    /** A failure in one line. If no node can be reached, it gives the reason for each address. */
+    String explain(Throwable failure) {
+        if (failure instanceof NoSuchFileException e) {
+            return e.getFile() + ": no such file";
+        } else if (failure instanceof AccessDeniedException e) {
+            return e.getFile() + ": permission denied";
+        }
+        if (reachability != null
+                && failure instanceof RaftMqException e
+                && ExitCodes.of(e) == ExitCodes.UNREACHABLE
+                && !e.outcomeUnknown()) {
+            String problem = reachability.problem();
+            if (problem != null) {
+                return e.code() + ": " + problem;
+            }
+        }
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    Terminal terminal() {
+        return surroundings.terminal();
+    }
+
+    Profiles profiles() {
+        return new Profiles(surroundings.profiles());
     }
 
     Duration timeout() {

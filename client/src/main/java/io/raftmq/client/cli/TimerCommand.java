@@ -36,10 +36,17 @@ final class TimerCommand {
     @Command(description = "Lists a topic's pending delayed messages, earliest due first.")
     int list(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
-            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; default: all")
+            @Option(
+                            names = {"-p", "--partition"},
+                            paramLabel = "N",
+                            description = "Only this partition; default: all")
                     @Nullable
                     Integer partition,
-            @Option(names = "--max", paramLabel = "N", description = "Maximum number to list; default 100") @Nullable
+            @Option(
+                            names = {"-n", "--max", "--limit"},
+                            paramLabel = "N",
+                            description = "Maximum number to list; default 100")
+                    @Nullable
                     Integer max) {
         int most = max == null ? 100 : max;
         try (RaftMqClient client = root.connect()) {

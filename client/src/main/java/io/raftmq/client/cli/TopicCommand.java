@@ -10,11 +10,13 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Leaders;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -84,11 +86,24 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Shows a topic's settings and its partitions with their leaders and replicas.")
-    int describe(@Parameters(paramLabel = "TOPIC", description = "Topic name") String name) {
+    @Command(
+            description =
+                    "Shows a topic's settings, leaders and replicas. For an administrator, --details or a terminal adds"
+                            + " offsets, sizes and consumer groups; --json always does.")
+    int describe(
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
+            @Option(
+                            names = {"-l", "--details"},
+                            description = "Add offsets, sizes and groups; the default on a terminal")
+                    boolean details) {
         try (RaftMqClient client = root.connect()) {
             TopicDescription topic = client.admin().describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
-            root.print(Descriptions.topic(topic));
+            boolean wanted = details || root.json() || root.terminal().out();
+            Usage usage = wanted ? Usage.ifAvailable(root, client.admin(), List.of(name)) : null;
+            if (details && usage == null) {
+                root.warn("offsets, sizes and groups need an administrator, and brokers that report them");
+            }
+            root.print(usage == null ? Descriptions.topic(topic) : usage.addedTo(topic));
         }
         return ExitCodes.OK;
     }
@@ -115,7 +130,10 @@ final class TopicCommand {
     }
 
     @Command(description = "Deletes a topic with all its messages.")
-    int delete(@Parameters(paramLabel = "TOPIC", description = "Topic name") String name) {
+    int delete(
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String name, @Mixin Confirmation confirmation)
+            throws IOException {
+        confirmation.ask(root, "Delete topic " + name + " and all its messages?");
         try (RaftMqClient client = root.connect()) {
             client.admin().deleteTopic(name);
             root.print(Shown.of("deleted " + name, Json.map("deleted", name)));

@@ -48,13 +48,13 @@ final class TransactionCommand {
     int list(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
             @Option(
-                            names = "--group",
+                            names = {"-g", "--group"},
                             paramLabel = "GROUP",
                             defaultValue = "",
                             description = "Only this producer group")
                     String group,
             @Option(
-                            names = "--max",
+                            names = {"-n", "--max", "--limit"},
                             paramLabel = "N",
                             defaultValue = "1000",
                             description = "Maximum number to list; default 1000")

@@ -29,6 +29,9 @@ public enum ApiKey {
     LIST_GROUPS(52),
     DESCRIBE_GROUP(53),
     DELETE_GROUP(54),
+    LIST_CLIENTS(55),
+    DESCRIBE_PARTITION(56),
+    DELETE_OFFSETS(57),
     MOVE_PARTITION(60),
     DRAIN_NODE(61),
     REMOVE_NODE(62),
@@ -130,6 +133,8 @@ public enum ApiKey {
             CLAIM,
             SETTLE_CLAIM,
             LIST_PRODUCERS,
+            DESCRIBE_PARTITION,
+            DELETE_OFFSETS,
             FIND_MESSAGES,
             TRACE_MESSAGE,
             REDELIVER);

@@ -18,7 +18,8 @@ public final class CliModel {
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),
                 nowhere,
-                nowhere);
-        return new CommandLine(root, new CommandFactory(root));
+                nowhere,
+                Surroundings.of(Terminal.NONE, false));
+        return Commands.all(root);
     }
 }

@@ -131,6 +131,7 @@ final class FakeClient implements RaftMqClient {
                     topic((String) arguments[0], (int) arguments[1]);
                     yield description((String) arguments[0], (int) arguments[1]);
                 }
+                case "describeGroup" -> Optional.empty();
                 case "deleteTopic" -> topics.remove(arguments[0]);
                 case "message" -> Optional.ofNullable(messages.get(id(arguments)));
                 case "find" -> {

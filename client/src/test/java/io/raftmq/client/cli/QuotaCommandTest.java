@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.client.Quota;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QuotaCommandTest {
@@ -14,6 +15,7 @@ class QuotaCommandTest {
             quotas.add((Quota) arguments[0]);
             yield null;
         }
+        case "describeTopic", "describeGroup" -> Optional.empty();
         case "listQuotas" -> List.copyOf(quotas);
         case "deleteQuota" -> {
             quotas.removeIf(

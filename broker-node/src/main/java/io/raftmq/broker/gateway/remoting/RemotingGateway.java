@@ -23,12 +23,15 @@ import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
 import io.raftmq.broker.gateway.remoting.session.RemotingProtocol;
 import io.raftmq.broker.net.PortListener;
+import io.raftmq.client.wire.proto.ClientInfo;
+import io.raftmq.client.wire.proto.GatewayConsumer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class RemotingGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
     private static final long DRAIN_CHECK_MS = 100;
+    private static final int MAX_GROUPS_SHOWN = 20;
 
     private final BrokerConfig.RocketMq settings;
     private final GatewayCounters counters = new GatewayCounters();
@@ -43,6 +47,7 @@ public final class RemotingGateway implements AutoCloseable {
     private final Workers workers = new Workers();
     private final List<PortListener> listeners = new ArrayList<>();
     private final GatewayContext context;
+    private final ClientDirectory clients;
     private volatile boolean open = true;
 
     /**
@@ -55,7 +60,7 @@ public final class RemotingGateway implements AutoCloseable {
         CommandDispatcher dispatcher = new CommandDispatcher(node, table, workers, counters);
         int nameServerPort = listen(node, dispatcher, true);
         int brokerPort = listen(node, dispatcher, false);
-        ClientDirectory clients = new ClientDirectory(node.config().nodeId());
+        clients = new ClientDirectory(node.config().nodeId());
         GatewayNodes nodes = new GatewayNodes(node, peers, clients, nameServerPort, brokerPort);
         StoredMessageWriter writer = new StoredMessageWriter(
                 storeHost(nodes.self()), settings.clusterName(), counters.omittedProperties()::increment);
@@ -128,6 +133,24 @@ public final class RemotingGateway implements AutoCloseable {
 
     public String brokerAddress() {
         return context.nodes().self().brokerAddress();
+    }
+
+    /** The clients that send heartbeats to this node. */
+    public List<ClientInfo> clients() {
+        return clients.localClients().stream()
+                .map(client -> ClientInfo.newBuilder()
+                        .setProtocol("rocketmq")
+                        .setAddress(client.getAddress())
+                        .setClientId(client.getId())
+                        .setUser(client.getUser())
+                        .setSoftware(client.getLanguage() + ", version code " + client.getVersion())
+                        .addAllGroups(Stream.concat(
+                                        client.getConsumersList().stream().map(GatewayConsumer::getGroup),
+                                        client.getProducerGroupsList().stream())
+                                .limit(MAX_GROUPS_SHOWN)
+                                .toList())
+                        .build())
+                .toList();
     }
 
     public GatewayCounters counters() {

@@ -16,6 +16,8 @@ public final class AdminHandlers {
         PartitionLookup lookup = shared.lookup();
         BrokerCounters counters = node.counters();
         table.put(ApiKey.SCRUB, new ScrubHandler(node.config(), node.scrubber(), node.meta()::image, node.links()));
+        table.put(ApiKey.DESCRIBE_PARTITION, new DescribePartitionHandler(lookup));
+        table.put(ApiKey.DELETE_OFFSETS, new DeleteOffsetsHandler(lookup, node.meta()::image));
         table.put(ApiKey.FIND_MESSAGES, new FindMessagesHandler(lookup));
         table.put(ApiKey.TRACE_MESSAGE, new TraceMessageHandler(lookup, counters.stories()));
         table.put(ApiKey.REDELIVER, new RedeliverHandler(lookup, counters.stories()));

@@ -30,6 +30,7 @@ final class HandshakeHandler implements ApiHandler {
         InvalidRequestException.require(
                 request.getClientId().length() <= MAX_CLIENT_ID, "client_id is longer than " + MAX_CLIENT_ID);
         call.caller().nameClient(request.getClientId());
+        call.caller().nameSoftware(request.getSoftware());
         if (request.getClientId().startsWith(PeerLinks.NODE_CLIENT_ID)) {
             call.caller().markFromNode();
         }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -156,6 +157,14 @@ public final class ClientDirectory {
     public synchronized @Nullable GatewayClient client(String id) {
         SortedMap<Integer, GatewayClient> byNode = reports.get(id);
         return byNode == null ? null : byNode.getOrDefault(nodeId, byNode.get(byNode.firstKey()));
+    }
+
+    /** The clients that send heartbeats to this node. */
+    public synchronized List<GatewayClient> localClients() {
+        return reports.values().stream()
+                .map(byNode -> byNode.get(nodeId))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** The nodes that a client sends heartbeats to, in ascending order. */

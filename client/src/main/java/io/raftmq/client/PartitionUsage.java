@@ -1,0 +1,36 @@
+package io.raftmq.client;
+
+import java.util.List;
+
+/**
+ * What a partition holds, and the consumer groups that have progress in it.
+ *
+ * @param logStartOffset the oldest retained offset
+ * @param endOffset the offset that the next message will get
+ * @param bytes the stored size of the retained messages on one replica
+ */
+public record PartitionUsage(
+        TopicPartition partition, long logStartOffset, long endOffset, long bytes, List<Group> groups) {
+    public PartitionUsage {
+        groups = List.copyOf(groups);
+    }
+
+    /**
+     * A consumer group in one partition.
+     *
+     * @param lag the number of unconsumed messages, including outstanding ones
+     */
+    public record Group(String name, long lag, long deadLetters) {}
+
+    /**
+     * The result of {@link Admin#usage}.
+     *
+     * @param unavailable the partitions for which no leader responded
+     */
+    public record Report(List<PartitionUsage> partitions, List<TopicPartition> unavailable) {
+        public Report {
+            partitions = List.copyOf(partitions);
+            unavailable = List.copyOf(unavailable);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftmq.client.cli;
+
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SendReceipt;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.SendTally;
+import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.wire.Printable;
+import java.io.IOException;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sends an input and reports the outcome: receipts, progress, the totals, and the first line that failed. */
+final class ProduceRun {
+    private static final long PROGRESS_MS = 500;
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final RootCommand root;
+    private final boolean printsIds;
+    private final SendTally tally = new SendTally();
+    private volatile boolean interrupted;
+    private boolean inputLeft;
+    private boolean summarized;
+    private int progressWidth;
+    private long failedLine = Long.MAX_VALUE;
+    private @Nullable Throwable failure;
+
+    ProduceRun(RootCommand root, boolean printsIds) {
+        this.root = root;
+        this.printsIds = printsIds;
+    }
+
+    /** Ends early when a send has failed: what follows would most likely fail too, or leave a gap. */
+    void send(ProduceInput input, Function<byte[], Message> messages, Producer producer, boolean showsProgress) {
+        Timer progress = new Timer("progress", true);
+        if (showsProgress) {
+            progress.schedule(
+                    new TimerTask() {
+                        @Override
+                        public void run() {
+                            showProgress();
+                        }
+                    },
+                    PROGRESS_MS,
+                    PROGRESS_MS);
+        }
+        try {
+            sendAll(input, messages, producer);
+            producer.flush();
+        } finally {
+            progress.cancel();
+        }
+    }
+
+    private void sendAll(ProduceInput input, Function<byte[], Message> messages, Producer producer) {
+        try {
+            byte[] body = input.next();
+            while (body != null && tally.failed() == 0 && !interrupted) {
+                long line = tally.sent() + 1;
+                CompletableFuture<SendReceipt> send = producer.sendAsync(messages.apply(body));
+                tally.add(send.whenComplete((receipt, thrown) -> settled(line, receipt, thrown)));
+                body = input.next();
+            }
+            inputLeft = body != null;
+        } catch (IOException | RaftMqException e) {
+            inputLeft = true;
+            failed(tally.sent() + 1, e);
+        }
+    }
+
+    private void settled(long line, SendReceipt receipt, @Nullable Throwable thrown) {
+        if (thrown != null) {
+            Throwable cause = thrown.getCause();
+            failed(line, thrown instanceof CompletionException && cause != null ? cause : thrown);
+        } else if (printsIds) {
+            root.print(Shown.of(
+                    "line=" + line + " id=" + receipt.messageId() + " partition=" + receipt.partition() + " offset="
+                            + receipt.offset() + (receipt.duplicate() ? " duplicate=true" : ""),
+                    Json.map(
+                            "line", line,
+                            "id", receipt.messageId(),
+                            "partition", receipt.partition(),
+                            "offset", receipt.offset(),
+                            "duplicate", receipt.duplicate())));
+        }
+    }
+
+    private synchronized void failed(long line, Throwable why) {
+        if (line < failedLine) {
+            failedLine = line;
+            failure = why;
+        }
+    }
+
+    /** Stops sending, gives the sends in flight a moment to finish, and prints the totals. */
+    void interrupt() {
+        interrupted = true;
+        long start = System.nanoTime();
+        while (tally.acked() + tally.failed() < tally.sent() && System.nanoTime() - start < SETTLE_NANOS) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        summarize();
+    }
+
+    /** Prints the totals and the first failure; returns the exit code. */
+    synchronized int finish() {
+        summarize();
+        if (failure == null) {
+            return ExitCodes.OK;
+        }
+        String message = root.explain(failure) + " (line " + failedLine
+                + (inputLeft ? "; the input from line " + (tally.sent() + 1) + " on was not sent)" : ")");
+        root.progress()
+                .println(
+                        root.json()
+                                ? Json.text(Json.map(
+                                        "error", Failures.code(failure), "message", message, "line", failedLine))
+                                : "raftmq: first failure: " + Printable.line(message));
+        return ExitCodes.of(failure);
+    }
+
+    private synchronized void showProgress() {
+        if (!summarized) {
+            String totals = totals();
+            progressWidth = totals.length();
+            root.progress().print("\r" + totals);
+            root.progress().flush();
+        }
+    }
+
+    private synchronized void summarize() {
+        if (summarized) {
+            return;
+        }
+        summarized = true;
+        if (progressWidth > 0) {
+            root.progress().print("\r" + " ".repeat(progressWidth) + "\r");
+            root.progress().flush();
+        }
+        root.print(
+                Shown.of(totals(), Json.map("sent", tally.sent(), "acked", tally.acked(), "failed", tally.failed())));
+    }
+
+    private String totals() {
+        return "sent=" + tally.sent() + " acked=" + tally.acked() + " failed=" + tally.failed();
+    }
+}
