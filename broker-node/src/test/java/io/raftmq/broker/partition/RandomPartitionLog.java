@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -16,10 +17,13 @@ import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.AcquireRequest;
+import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimRequest;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
@@ -59,8 +63,7 @@ final class RandomPartitionLog {
     final List<Entry> entries = new ArrayList<>();
 
     /** The replica that led, and replayed one entry at a time. */
-    final TestPartition p =
-            new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(1_000, 256, 500, 30_000, 10)));
+    final TestPartition p;
 
     private final Random random;
     private final Deque<ByteBuffer> pending = new ArrayDeque<>();
@@ -72,6 +75,7 @@ final class RandomPartitionLog {
 
     RandomPartitionLog(Random random, int steps) {
         this.random = random;
+        p = new TestPartition(limits(8 << random.nextInt(4)));
         p.settings = new GroupSettings(
                 new RetryPolicy.Ladder(List.of(0L, 500L)),
                 3,
@@ -83,6 +87,21 @@ final class RandomPartitionLog {
             act(random.nextInt(1_000));
         }
         commit(Integer.MAX_VALUE);
+    }
+
+    /** Waiting retries spill once a group has half of {@code maxRuns} in memory. */
+    private static PartitionLimits limits(int maxRuns) {
+        PartitionLimits usual = PartitionLimits.DEFAULT;
+        return new PartitionLimits(
+                        usual.entryTargetBytes(),
+                        usual.maxUnappliedBytes(),
+                        usual.maxUnappliedEntries(),
+                        usual.maxProducers(),
+                        usual.producerIdleMs(),
+                        usual.maxGroups(),
+                        maxRuns,
+                        usual.maxOutstandingMessages())
+                .with(new TransactionLimits(1_000, 256, 500, 30_000, 10));
     }
 
     private void act(int choice) {
@@ -110,6 +129,10 @@ final class RandomPartitionLog {
             changeLeader();
         } else if (choice < 805) {
             refuseProposals();
+        } else if (choice < 820) {
+            useClassicQueue();
+        } else if (choice < 830) {
+            addOwnersDeadLetter();
         } else {
             commit(1 + random.nextInt(4));
         }
@@ -122,15 +145,18 @@ final class RandomPartitionLog {
         Decision<Produced> decision = switch (random.nextInt(10)) {
             case 0 -> sequenced(producer, TestBatches.of(1 + producer, 0, sequence, 2));
             case 1 -> sequenced(producer, TestBatches.keyed(1 + producer, sequence, key(), key()));
-            case 2 -> p.leader.decideProduce(HeldBatches.timed(due, due, due + 5_000), p.now);
-            case 3 -> p.leader.decideProduce(HeldBatches.timedInLane("lane", due), p.now);
-            case 4 -> p.leader.decideProduce(TestBatches.keyedTimed(due, key()), 30_000, p.now);
-            case 5 ->
-                p.leader.decideHalf(
-                        random.nextBoolean() ? TestBatches.half(2) : TestBatches.keyedHalf(key()), TERMS, p.now);
+            case 2 -> sendHeld(HeldBatches.timed(due, due, due + 5_000), null);
+            case 3 -> sendHeld(HeldBatches.timedInLane("lane", due), null);
+            case 4 -> sendHeld(TestBatches.keyedTimed(due, key()), null);
+            case 5 -> sendHeld(random.nextBoolean() ? TestBatches.half(2) : TestBatches.keyedHalf(key()), TERMS);
             default -> p.leader.decideProduce(TestBatches.with(List.of(traits(), traits(), traits())), p.now);
         };
         answered(decision, stored -> lastHeldId = Math.max(lastHeldId, stored.heldId()));
+    }
+
+    private Decision<Produced> sendHeld(CheckedBatch batch, TransactionTerms terms) {
+        String owner = List.of(HeldAccess.NO_OWNER, "alice", "bob").get(random.nextInt(3));
+        return p.leader.decideSend(batch, terms, 30_000, owner, p.now);
     }
 
     private Decision<Produced> sequenced(int producer, CheckedBatch batch) {
@@ -240,7 +266,7 @@ final class RandomPartitionLog {
                 p.leader.decideCommitOffset(
                         commit.setGroup("owned").setEpoch(epoch).build(), 0, p.now);
             case 5 -> p.leader.decideResetOffset(reset.setGroup("all").build(), GroupMode.BROADCAST, 0, p.now);
-            case 6 -> p.leader.decideResetOffset(reset.setGroup("b").build(), GroupMode.SHARED, 0, p.now);
+            case 6 -> p.leader.decideResetOffset(reset.setGroup(group()).build(), GroupMode.SHARED, 0, p.now);
             case 7 ->
                 p.leader.decideCopy(
                         CopyProgressRequest.newBuilder()
@@ -258,6 +284,35 @@ final class RandomPartitionLog {
                         0,
                         p.now);
         }
+    }
+
+    private void useClassicQueue() {
+        if (random.nextInt(10) == 0) {
+            ResetOffsetRequest.Builder reset = ResetOffsetRequest.newBuilder().setGroup("classic");
+            p.leader.decideResetOffset(reset.setOffset(offset()).build(), GroupMode.QUEUE_BOUND, 0, p.now);
+            return;
+        }
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
+                .setGroup("classic")
+                .setClientId("c" + random.nextInt(2))
+                .setActionValue(random.nextInt(ClassicAction.CLASSIC_UNLOCK_VALUE + 1))
+                .setOffset(offset())
+                .build();
+        p.leader.classic().decide(request, 0, new ClassicDecider.Now(p.now, p.now));
+    }
+
+    private void addOwnersDeadLetter() {
+        p.leader.decideAddDeadLetter(
+                AddDeadLetterRequest.newBuilder()
+                        .setGroup("owned")
+                        .setEpoch(epoch)
+                        .setOffset(offset())
+                        .setAttempts(1 + random.nextInt(3))
+                        .setRejected(random.nextBoolean())
+                        .setFailingForMs(random.nextInt(5_000))
+                        .setNote("failed")
+                        .build(),
+                p.now);
     }
 
     private void claim() {
@@ -284,7 +339,7 @@ final class RandomPartitionLog {
     }
 
     private void operate() {
-        String group = group();
+        String group = random.nextInt(8) == 0 ? "owned" : group();
         List<Long> letters = p.machine.deadLetters().scan(group, 0, 3).stream()
                 .map(DeadLetter::number)
                 .toList();
