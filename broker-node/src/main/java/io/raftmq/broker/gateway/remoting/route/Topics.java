@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.route;
 
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -30,6 +31,7 @@ public final class Topics {
     public static final int MAX_MESSAGE_BYTES = ROCKETMQ_MAX_BODY + (64 << 10);
 
     private static final int MAX_CREATING = 1_024;
+    private static final int CATCH_UP_BACKOFF_MS = 100;
 
     private final Map<String, CompletableFuture<?>> creating = new ConcurrentHashMap<>();
 
@@ -99,17 +101,16 @@ public final class Topics {
     }
 
     private static CompletableFuture<Optional<Topic>> refresh(Exchange exchange, String name) {
-        MetadataRequest request = MetadataRequest.newBuilder().addTopics(name).build();
-        return exchange.callAsNode(Request.of(ApiKey.METADATA, request, MetadataResponse.parser()))
-                .thenApply(response -> {
-                    if (response.header().getTopics(0).getError() == ErrorCode.NOT_META_LEADER.id()) {
-                        throw new RefusedException(
-                                ResponseCode.SERVICE_NOT_AVAILABLE,
-                                "the metadata group has no leader, so it is not known whether topic "
-                                        + RefusedException.quote(name) + " exists");
-                    }
-                    return exchange.image().topic(name);
-                });
+        Request<MetadataResponse> request = Request.of(
+                ApiKey.METADATA, MetadataRequest.newBuilder().addTopics(name).build(), MetadataResponse.parser());
+        long deadlineNanos = System.nanoTime() + request.timeout().toNanos();
+        return new MetadataCatchUp(
+                        name,
+                        () -> exchange.callAsNode(request).thenApply(Response::header),
+                        () -> exchange.after(CATCH_UP_BACKOFF_MS),
+                        () -> exchange.connection().isOpen() && System.nanoTime() - deadlineNanos < 0)
+                .run()
+                .thenApply(caughtUp -> exchange.image().topic(name));
     }
 
     public static RefusedException missing(String clientName) {

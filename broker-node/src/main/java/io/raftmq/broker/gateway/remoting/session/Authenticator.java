@@ -123,7 +123,7 @@ final class Authenticator {
                         return;
                     }
                     countFailure(request);
-                    resume(thrown == null ? wrongSignature() : noLeader());
+                    resume(thrown == null ? wrongSignature() : unconfirmed());
                 },
                 connection.loop());
     }
@@ -156,9 +156,9 @@ final class Authenticator {
                         + " secret, not the password");
     }
 
-    private static RefusedException noLeader() {
+    private static RefusedException unconfirmed() {
         return new RefusedException(
                 ResponseCode.SERVICE_NOT_AVAILABLE,
-                "the signature matches no user that this node knows, and the metadata group has no leader to confirm that");
+                "the signature matches no user that this node knows, and the metadata leader did not confirm that in time; retry later");
     }
 }
