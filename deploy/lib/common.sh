@@ -51,8 +51,17 @@ ensure_built() {
   (cd "$REPOSITORY_DIR" && mvn -B -q -Dmaven.test.skip=true -Dmaven.artifact.threads=12 package >&2) || fail "the build failed; its messages are above"
 }
 
+# Without a locale (cron, systemd, a bare container), or with one that is not installed, Java reads arguments and paths as ASCII.
+use_utf8_without_locale() {
+  [[ $OSTYPE == linux* ]] || return 0
+  case $(locale charmap 2>&1 || true) in
+    *ANSI_X3.4* | *locale:*) { export LC_ALL=C.UTF-8; } 2>/dev/null ;;
+  esac
+}
+
 # Fills JVM with the beginning of every command line: java, flags, class path.
 jvm_command() {
+  use_utf8_without_locale
   # The JVM stops threads by SIGUSR2 when a flight recording samples them, and JRaft takes that signal for itself: each
   # sample would print a line a partition, and none be taken. So the JVM is given one that nobody uses (SIGSTKFLT).
   export _JAVA_SR_SIGNUM=${_JAVA_SR_SIGNUM:-16}

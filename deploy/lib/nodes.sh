@@ -24,8 +24,16 @@ bootstrap() {
   echo "$list"
 }
 
+# Copies key=value lines, and drops those whose key is set again further down.
+last_of_each_key() {
+  awk '{ line[NR] = $0; key[NR] = $0; sub(/^[ \t]+/, "", key[NR]); sub(/[ \t]*=.*/, "", key[NR]); last[key[NR]] = NR }
+    END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print line[i] }'
+}
+
 # Prints node N's configuration.
-node_config() {
+node_config() { node_settings "$1" | last_of_each_key; }
+
+node_settings() {
   local initial= n
   for ((n = 1; n <= NODES; n++)); do initial+=${initial:+,}$n@$HOST:$(raft_port "$n"):$(client_port "$n"); done
   echo "# Written by deploy/cluster at each start; to add settings: deploy/cluster start --set key=value"
@@ -45,11 +53,12 @@ node_config() {
 
 # Adds settings to those of every node, once a node has found them right: a wrong one would break every later start.
 remember_settings() {
-  local problems
-  problems=$({ node_config 1 && printf '%s\n' "$@"; } |
+  local problems settings
+  problems=$({ node_settings 1 && printf '%s\n' "$@"; } | last_of_each_key |
     "${JVM[@]}" io.raftmq.broker.Main server --config /dev/stdin --check-config) || wrong_usage "$problems"
   mkdir -p "$DIR"
-  printf '%s\n' "$@" >>"$DIR/settings"
+  settings=$({ [ ! -f "$DIR/settings" ] || cat "$DIR/settings"; printf '%s\n' "$@"; } | last_of_each_key)
+  printf '%s\n' "$settings" >"$DIR/settings"
 }
 
 # The command line of a process, its words separated by spaces.

@@ -1,20 +1,29 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.config.LoadedConfig;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
-/**
- * Where log lines go: the file of {@code log.file}, appended to, or standard output. A rotating tool may rename the file;
- * the node goes on writing to it until it is restarted.
- */
+/** Where log lines go: the file of {@code log.file}, which is rotated, or standard output. */
 public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
     /** System property: the file; absent or empty means standard output. */
     static final String FILE_PROPERTY = "raftmq.log.file";
+
+    private static final String MAX_BYTES_PROPERTY = "raftmq.log.file.max-bytes";
+    private static final String KEEP_PROPERTY = "raftmq.log.file.keep";
+
+    /** Must be called before the first logger is created. */
+    static void configure(LoadedConfig loaded) {
+        loaded.config().logFile().ifPresent(file -> {
+            System.setProperty(FILE_PROPERTY, file.toString());
+            System.setProperty(MAX_BYTES_PROPERTY, Long.toString(loaded.logFileMaxBytes()));
+            System.setProperty(KEEP_PROPERTY, Integer.toString(loaded.logFilesKept()));
+        });
+    }
 
     /** Whether this user can write to the file. Does not make it: who checks may be another user than the node. */
     static boolean canWrite(Path file) {
@@ -38,7 +47,7 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
             return System.out;
         }
         try {
-            return Files.newOutputStream(Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            return new RotatingFile(Path.of(file), Long.getLong(MAX_BYTES_PROPERTY, -1), Integer.getInteger(KEEP_PROPERTY, 1));
         } catch (IOException e) {
             System.err.println("log.file is not writable; logging to standard output: " + e);
             return System.out;

@@ -1,5 +1,7 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.wire.text.Arguments;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +32,11 @@ public final class Main implements Runnable {
 
     /** Runs a command; returns its exit code when it has ended. */
     static int run(String... arguments) {
+        Optional<String> undecodable = Arguments.undecodable(arguments);
+        if (undecodable.isPresent()) {
+            System.err.println(undecodable.get());
+            return CommandLine.ExitCode.USAGE;
+        }
         return new CommandLine(new Main())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(arguments);

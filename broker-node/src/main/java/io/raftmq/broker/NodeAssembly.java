@@ -1,5 +1,8 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.admin.ChangeLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -128,6 +131,8 @@ final class NodeAssembly {
                 () -> System.nanoTime() / 1_000_000,
                 faults));
         Startup.refuseNewAddress(directory.identity(), self, meta.image());
+        Logger changes = LoggerFactory.getLogger(ChangeLog.class);
+        meta.onChange(new ChangeLog(meta.image(), change -> changes.info("node {}: {}", config.nodeId(), change)));
         MetadataForwarder metaForwarder = new MetadataForwarder(
                 meta, network.links(), config.initialNodes(), config.limits().requestTimeout(), timer);
         return new Storage(self, store, timer, meta, metaForwarder);

@@ -1,5 +1,9 @@
 package io.raftmq.broker;
 
+import java.util.Set;
+import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.config.LoadedConfig;
+import java.util.stream.Collectors;
 import io.raftmq.broker.config.BrokerConfig;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -21,15 +25,18 @@ final class NodeProcess {
     private NodeProcess() {}
 
     /** Runs the node; returns the exit code once it has stopped. */
-    static int run(BrokerConfig config, PrintWriter err) {
-        return run(config, err, null);
+    static int run(LoadedConfig loaded, PrintWriter err) {
+        return run(loaded, err, null);
     }
 
     /** @param whenReady called once, when the node first serves */
-    static int run(BrokerConfig config, PrintWriter err, @Nullable Consumer<BrokerNode> whenReady) {
+    static int run(LoadedConfig loaded, PrintWriter err, @Nullable Consumer<BrokerNode> whenReady) {
         rememberNamesForAMoment();
-        config.logFile().ifPresent(file -> System.setProperty(LogLines.FILE_PROPERTY, file.toString()));
+        BrokerConfig config = loaded.config();
+        LogLines.configure(loaded);
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
+        log.info("node {}: starting on Java {} with {}", config.nodeId(), Runtime.version(), settings(loaded));
+        loaded.warnings().forEach(warning -> log.warn("node {}: {}", config.nodeId(), warning));
         CountDownLatch stop = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(STOPPED);
         BrokerNode node = new BrokerNode(config, new SuddenEnd(log), why -> {
@@ -37,7 +44,13 @@ final class NodeProcess {
             exitCode.set(StartException.NOT_TAKEN);
             stop.countDown();
         });
-        Thread hook = new Thread(node::close, "shutdown");
+        Thread hook = new Thread(() -> {
+            if (exitCode.get() == STOPPED) {
+                log.info("node {}: stopping: the process received a signal to terminate", config.nodeId());
+            }
+            node.close();
+            log.info("node {}: stopped", config.nodeId());
+        }, "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             node.start();
@@ -59,6 +72,15 @@ final class NodeProcess {
             exitCode.set(SuddenEnd.EXIT_CODE);
         }
         return exitCode.get();
+    }
+
+    /** The addresses, and every setting that differs from its default. */
+    private static String settings(LoadedConfig loaded) {
+        Set<Setting> always = Set.of(Setting.LISTEN_HOST, Setting.CLIENT_PORT, Setting.RAFT_PORT, Setting.HTTP_PORT);
+        return loaded.values().stream()
+                .filter(value -> !value.isDefault() || always.contains(value.setting()))
+                .map(LoadedConfig.Value::assignment)
+                .collect(Collectors.joining(" "));
     }
 
     /** False if the node is to stop first. */

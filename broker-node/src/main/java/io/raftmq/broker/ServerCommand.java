@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
@@ -34,16 +35,16 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--check-config",
-            description = "Only validate the configuration: print OK or every problem, and exit with status 0 or 1.")
+            description = "Only validate the configuration: print OK and the values in force, or every problem, and exit with status 0 or 1.")
     private boolean checkOnly;
 
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        BrokerConfig config;
+        LoadedConfig loaded;
         try {
-            config = BrokerConfig.load(file, System.getenv());
+            loaded = LoadedConfig.load(file, System.getenv());
         } catch (ConfigException e) {
             e.problems().forEach(checkOnly ? out::println : err::println);
             out.flush();
@@ -51,6 +52,7 @@ final class ServerCommand implements Callable<Integer> {
             return NodeProcess.BAD_CONFIGURATION;
         }
         if (checkOnly) {
+            BrokerConfig config = loaded.config();
             List<String> problems = new ArrayList<>(TlsFiles.problems(config));
             config.logFile()
                     .filter(log -> !LogLines.canWrite(log))
@@ -61,9 +63,14 @@ final class ServerCommand implements Callable<Integer> {
                 problems.add("access.key-file: " + e.getMessage());
             }
             out.println(problems.isEmpty() ? "OK" : String.join(System.lineSeparator(), problems));
+            loaded.warnings().forEach(warning -> out.println("warning: " + warning));
+            if (problems.isEmpty()) {
+                loaded.values().forEach(value -> out.println(
+                        value.assignment() + "  # " + (value.source().isEmpty() ? "default" : value.source())));
+            }
             out.flush();
             return problems.isEmpty() ? NodeProcess.STOPPED : NodeProcess.BAD_CONFIGURATION;
         }
-        return NodeProcess.run(config, err);
+        return NodeProcess.run(loaded, err);
     }
 }

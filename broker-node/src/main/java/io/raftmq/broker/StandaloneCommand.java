@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.meta.record.FeatureLevel;
@@ -76,9 +77,9 @@ final class StandaloneCommand implements Callable<Integer> {
     }
 
     /** A node that was moved off the default port runs beside others, so it leaves RocketMQ's usual ports to them. */
-    BrokerConfig config(Map<String, String> environment) throws ConfigException {
+    LoadedConfig config(Map<String, String> environment) throws ConfigException {
         int nameServer = nameServerPort != null ? nameServerPort : port == DEFAULT_PORT ? USUAL_NAMESRV_PORT : 0;
-        return BrokerConfig.of(
+        return LoadedConfig.of(
                 Map.of(
                         "node.id", "1",
                         "data.dir", directory.toString(),

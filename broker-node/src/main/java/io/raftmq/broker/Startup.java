@@ -1,5 +1,7 @@
 package io.raftmq.broker;
 
+import java.security.cert.X509Certificate;
+import io.raftmq.client.wire.tls.PemFile;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
 import io.raftmq.broker.identity.Founder;
@@ -72,9 +74,18 @@ final class Startup {
         return options.withCommitLog(log).withTransport(transport);
     }
 
-    private static NodeTls tls(BrokerConfig.RaftTls tls) throws IOException {
+    static NodeTls tls(BrokerConfig.RaftTls tls) throws IOException {
         NodeTls.Mode mode = NodeTls.Mode.valueOf(tls.mode().toUpperCase(Locale.ROOT));
-        return NodeTls.of(mode, tls.certificate(), tls.key(), tls.authority());
+        if (mode == NodeTls.Mode.OFF) {
+            return NodeTls.OFF;
+        }
+        try {
+            X509Certificate[] chain = PemFile.chain(tls.certificate());
+            return NodeTls.of(
+                    mode, chain, PemFile.key(tls.key(), chain[0].getPublicKey()), PemFile.certificates(tls.authority()));
+        } catch (IOException e) {
+            throw new IOException("TLS between nodes: " + e.getMessage(), e);
+        }
     }
 
     /**

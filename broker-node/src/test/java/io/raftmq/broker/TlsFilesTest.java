@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
+import io.raftmq.store.transport.net.NodeTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -42,6 +43,19 @@ class TlsFilesTest {
     }
 
     @Test
+    void theRaftPortTakesACombinedFileWithABom() throws Exception {
+        String certificate = Files.readString(authority.issue("node 1"));
+        Path both = Files.writeString(dir.resolve("both.pem"), "\uFEFF" + Files.readString(authority.key("node 1")) + certificate);
+        settings.putAll(Map.of(
+                "raft.tls", "require",
+                "raft.tls.certificate", both.toString(),
+                "raft.tls.key", both.toString(),
+                "raft.tls.authority", authority.file().toString()));
+        assertThat(problems()).isEmpty();
+        assertThat(Startup.tls(Nodes.config(1, dir.resolve("data"), settings).raftTls())).isNotSameAs(NodeTls.OFF);
+    }
+
+    @Test
     void whatIsWrongIsNamed() throws Exception {
         settings.put("client.tls.key", dir.resolve("missing.key").toString());
         assertThat(problems()).singleElement().asString().contains("client.tls: ", "missing.key cannot be read");
@@ -52,7 +66,7 @@ class TlsFilesTest {
 
         Path old = Files.writeString(dir.resolve("old.key"), "-----BEGIN EC PRIVATE KEY-----");
         settings.put("client.tls.key", old.toString());
-        assertThat(problems()).singleElement().asString().contains("openssl pkcs8 -topk8 -nocrypt");
+        assertThat(problems()).singleElement().asString().contains("old.key, line 1,", "has no END line");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftmq.client;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -98,10 +99,17 @@ public record ClientOptions(
     /**
      * Returns a builder with the default options.
      *
-     * @param bootstrap comma-separated {@code host:port} addresses
+     * @param bootstrap {@code host:port} addresses, separated by commas or semicolons; the default port is 9711
      */
     public static Builder builder(String bootstrap) {
-        return new Builder(List.of(bootstrap.trim().split("\\s*,\\s*")));
+        return new Builder(Stream.of(bootstrap.trim().split("\\s*[,;]\\s*"))
+                .map(ClientOptions::withPort)
+                .toList());
+    }
+
+    /** Anything but a host, such as a port alone, is left for the constructor to refuse. */
+    private static String withPort(String address) {
+        return address.matches("(?!\\d+$)[\\w.-]+|\\[[^\\]]+]") ? address + ":9711" : address;
     }
 
     /** Builds {@link ClientOptions}, which documents each option. Not thread-safe. */

@@ -9,8 +9,9 @@ import java.util.Optional;
  *
  * @param authority a PEM file with the trusted CA certificates, or empty for Java's trust store
  * @param certificate the client's own PEM certificate, for clusters that require one
- * @param key the certificate's private key, as unencrypted PKCS #8 PEM. Certificate and key are reloaded when they are
- *     renewed
+ * @param key the certificate's private key, as unencrypted PEM (PKCS #8, PKCS #1 or SEC1); it may be the certificate's
+ *     file. Each file may also be a PKCS #12 key store, with its password in a file of the same name plus
+ *     {@code .password}. Certificate and key are reloaded when they are renewed
  */
 public record TlsOptions(Optional<Path> authority, Optional<Path> certificate, Optional<Path> key) {
     public TlsOptions {

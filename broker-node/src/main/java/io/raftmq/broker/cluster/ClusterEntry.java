@@ -76,10 +76,7 @@ public final class ClusterEntry {
                     lastAnswers);
             if (step instanceof BootstrapStep.Found found) {
                 directory.become(found.identity());
-                LOG.info(
-                        "node {}: creating cluster {}",
-                        config.nodeId(),
-                        found.identity().clusterId());
+                LOG.info("node {}: creating a new cluster", config.nodeId());
             } else if (step instanceof BootstrapStep.Join join) {
                 join(join);
             } else if (step instanceof BootstrapStep.Refuse refuse) {
@@ -138,11 +135,7 @@ public final class ClusterEntry {
                 RegisterNodeResponse answer = register(node);
                 directory.become(
                         directory.identity().asMember(join.clusterId(), answer.getIncarnation(), join.founders()));
-                LOG.info(
-                        "node {}: joining cluster {} as incarnation {}",
-                        config.nodeId(),
-                        join.clusterId(),
-                        answer.getIncarnation());
+                LOG.info("node {}: joining the cluster as incarnation {}", config.nodeId(), answer.getIncarnation());
                 return;
             } catch (CompletionException e) {
                 String refused = onRefusal(e);

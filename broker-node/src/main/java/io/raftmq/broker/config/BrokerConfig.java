@@ -1,15 +1,10 @@
 package io.raftmq.broker.config;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -226,20 +221,12 @@ public record BrokerConfig(
     }
 
     /**
-     * Reads a properties file (UTF-8), overridden by the environment.
+     * Reads a properties file (UTF-8 or UTF-16), overridden by the environment.
      *
      * @throws ConfigException naming every problem found
      */
     public static BrokerConfig load(Path file, Map<String, String> environment) throws ConfigException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException(List.of(file + ": cannot be read: " + e));
-        }
-        Map<String, String> texts = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> texts.put(key, properties.getProperty(key)));
-        return of(texts, environment);
+        return LoadedConfig.load(file, environment).config();
     }
 
     /**
@@ -248,13 +235,7 @@ public record BrokerConfig(
      * @throws ConfigException naming every problem found
      */
     public static BrokerConfig of(Map<String, String> texts, Map<String, String> environment) throws ConfigException {
-        SettingValues values = new SettingValues(texts, environment);
-        BrokerConfig config = read(values);
-        config.checkTogether(values);
-        if (!values.problems().isEmpty()) {
-            throw new ConfigException(values.problems());
-        }
-        return config;
+        return LoadedConfig.of(texts, environment).config();
     }
 
     /** Returns the nodes of {@code cluster.initial} other than this one. */
@@ -262,9 +243,9 @@ public record BrokerConfig(
         return initialNodes.stream().filter(node -> node.id() != nodeId).toList();
     }
 
-    private static BrokerConfig read(SettingValues values) {
-        String listenHost = values.text(Setting.LISTEN_HOST);
-        String advertised = values.text(Setting.ADVERTISED_HOST);
+    static BrokerConfig read(SettingValues values) {
+        String listenHost = values.host(Setting.LISTEN_HOST);
+        String advertised = values.host(Setting.ADVERTISED_HOST);
         Path logFile = values.path(Setting.LOG_FILE);
         return new BrokerConfig(
                 values.integer(Setting.NODE_ID),
@@ -333,7 +314,7 @@ public record BrokerConfig(
     }
 
     /** What one value alone cannot show. */
-    private void checkTogether(SettingValues values) {
+    void checkTogether(SettingValues values) {
         if (advertisedHost.equals("0.0.0.0") || advertisedHost.equals("::")) {
             values.problem(
                     Setting.ADVERTISED_HOST,

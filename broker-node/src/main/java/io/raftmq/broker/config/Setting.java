@@ -59,7 +59,7 @@ public enum Setting {
             "This node's certificate (PEM), valid for advertised.host and every other name or address"
                     + " that clients use. When the file is renewed, new connections use the new certificate."),
     CLIENT_TLS_KEY(
-            "client.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, PKCS #8, not encrypted)."),
+            "client.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, not encrypted, or PKCS #12)."),
     CLIENT_TLS_AUTHORITY(
             "client.tls.authority",
             ValueKind.PATH,
@@ -87,7 +87,7 @@ public enum Setting {
             "",
             "This node's certificate (PEM), read at startup. Any peer with a certificate signed by the"
                     + " cluster's CA is trusted as a node."),
-    RAFT_TLS_KEY("raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, PKCS #8, not encrypted)."),
+    RAFT_TLS_KEY("raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, not encrypted, or PKCS #12)."),
     RAFT_TLS_AUTHORITY(
             "raft.tls.authority",
             ValueKind.PATH,
@@ -271,7 +271,7 @@ public enum Setting {
             ValueKind.BOOLEAN,
             "true",
             "Whether a requested topic that does not exist is created automatically. Read when the"
-                    + " cluster is formed; change it later with ALTER_CLUSTER."),
+                    + " cluster is formed; change it later with raftmq cluster alter."),
     TOPIC_PARTITIONS(
             "topic.partitions",
             ValueKind.INTEGER,
@@ -440,7 +440,15 @@ public enum Setting {
             0,
             600_000,
             "How long a stopping node waits for leadership of its partitions to be transferred."),
-    LOG_FILE("log.file", ValueKind.PATH, "", "The node's log file. Empty: standard output.");
+    LOG_FILE("log.file", ValueKind.PATH, "", "The node's log file. Empty: standard output."),
+    LOG_FILE_MAX_SIZE(
+            "log.file.max-size",
+            ValueKind.SIZE,
+            "100MiB",
+            -1,
+            Long.MAX_VALUE,
+            "Size at which log.file is rotated: renamed to FILE.1, after FILE.1 to FILE.2 and so on. none: never."),
+    LOG_FILE_KEEP("log.file.keep", ValueKind.INTEGER, "10", 1, 1_000, "Number of rotated log files that are kept.");
 
     private final String key;
     private final ValueKind kind;

@@ -1,5 +1,7 @@
 package io.raftmq.broker.config;
 
+import java.util.HashMap;
+import java.util.Locale;
 import io.raftmq.client.wire.text.Booleans;
 import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
@@ -16,18 +18,23 @@ import java.util.stream.Stream;
 final class SettingValues {
     private final Map<Setting, String> texts = new EnumMap<>(Setting.class);
     private final List<String> problems = new ArrayList<>();
+    private final Map<String, String> sources;
 
     SettingValues(Map<String, String> file, Map<String, String> environment) {
-        List<String> known = Stream.of(Setting.values()).map(Setting::key).toList();
+        this(file, Map.of(), environment);
+    }
+
+    /** @param places the file and line of each key */
+    SettingValues(Map<String, String> file, Map<String, String> places, Map<String, String> environment) {
+        sources = new HashMap<>(places);
         file.keySet().stream()
                 .sorted()
-                .filter(key -> !known.contains(key))
-                .forEach(key -> problems.add(key
-                        + ": unknown setting"
-                        + NearestName.of(key, known)
-                                .map(name -> "; did you mean " + name + "?")
-                                .orElse("")));
+                .filter(key -> Setting.of(key).isEmpty())
+                .forEach(key -> problem(key, UnknownKeys.explain(key)));
         for (Setting setting : Setting.values()) {
+            if (environment.containsKey(setting.environmentName())) {
+                sources.put(setting.key(), setting.environmentName());
+            }
             String fallback = setting.defaultText().orElse(null);
             String text =
                     environment.getOrDefault(setting.environmentName(), file.getOrDefault(setting.key(), fallback));
@@ -40,7 +47,44 @@ final class SettingValues {
     }
 
     void problem(Setting setting, String what) {
-        problems.add(setting.key() + ": " + what);
+        problem(setting.key(), what);
+    }
+
+    private void problem(String key, String what) {
+        problems.add(key + ": " + what + (sources.containsKey(key) ? " (" + sources.get(key) + ")" : ""));
+    }
+
+    /** A valid setting in its standard spelling; a path is absolute. */
+    LoadedConfig.Value inForce(Setting setting) {
+        String text = standard(setting, text(setting));
+        boolean isDefault = setting.defaultText()
+                .filter(fallback -> standard(setting, fallback).equals(text))
+                .isPresent();
+        return new LoadedConfig.Value(setting, text, isDefault, sources.getOrDefault(setting.key(), ""));
+    }
+
+    private static String standard(Setting setting, String text) {
+        ValueKind kind = setting.kind();
+        if (kind.isNumber()) {
+            return kind.text(parse(setting, text));
+        } else if (kind == ValueKind.BOOLEAN) {
+            return String.valueOf(Booleans.parse(text));
+        }
+        return kind == ValueKind.PATH && !text.isEmpty() ? Path.of(text).toAbsolutePath().toString() : text;
+    }
+
+    private static long parse(Setting setting, String text) {
+        return setting.kind().number(setting.key().endsWith(".percent") ? text.replaceFirst(" ?%$", "") : text);
+    }
+
+    /** A host; a port after it is a problem, and is left out. */
+    String host(Setting setting) {
+        String text = text(setting);
+        if (!text.matches("[^:]+:\\d+")) {
+            return text;
+        }
+        problem(setting, "'" + text + "' must be a host without a port; set the port with client.port");
+        return text.substring(0, text.indexOf(':'));
     }
 
     List<String> problems() {
@@ -74,10 +118,15 @@ final class SettingValues {
     /** One of the choices; the first when the text is none of them (which is among the problems then). */
     String oneOf(Setting setting, List<String> choices) {
         String text = text(setting);
-        if (choices.contains(text)) {
-            return text;
+        String lower = text.toLowerCase(Locale.ROOT);
+        // The first choice turns the feature off. "true" could mean any of the others.
+        String choice = lower.matches("false|no|off|none") ? choices.get(0) : lower;
+        if (choices.contains(choice)) {
+            texts.put(setting, choice);
+            return choice;
         }
         problem(setting, "'" + text + "' is not one of " + String.join(", ", choices));
+        texts.put(setting, choices.get(0));
         return choices.get(0);
     }
 
@@ -92,7 +141,7 @@ final class SettingValues {
             return setting.min();
         }
         try {
-            long number = setting.kind().number(text);
+            long number = parse(setting, text);
             if (number >= setting.min() && number <= setting.max()) {
                 return number;
             }

@@ -13,8 +13,8 @@ enum ValueKind {
     NODES("list of id@host:raftPort:clientPort, separated by commas"),
     BOOLEAN("true or false"),
     INTEGER("whole number"),
-    SIZE("size: bytes, or a number with KiB, MiB, GiB, TiB"),
-    DURATION("duration: a number with ms, s, m, h, d");
+    SIZE("size"),
+    DURATION("duration");
 
     private final String description;
 

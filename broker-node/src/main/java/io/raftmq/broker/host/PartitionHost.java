@@ -390,7 +390,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
         for (GroupId id : leaving) {
             if (hasNoPlace(id) && (quarantine.isWorthless(id) || erasures.mayErase(image.get(), id))) {
-                LOG.info("group {}: the replica on this node is no longer in the metadata and is erased", id);
+                LOG.info("Raft group {}: the replica on this node is no longer in the metadata and is erased", id);
                 store.erase(id);
                 notStarted.remove(id);
                 quarantine.end(id);

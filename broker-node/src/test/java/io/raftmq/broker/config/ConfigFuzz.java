@@ -2,13 +2,9 @@ package io.raftmq.broker.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.io.UncheckedIOException;
-import java.util.HashMap;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 
 /** Fuzzes a node's settings: they are taken, or refused with {@link ConfigException}. */
 public final class ConfigFuzz {
@@ -31,18 +27,8 @@ public final class ConfigFuzz {
 
     /** Called by the fuzzer. */
     public static void fuzzerTestOneInput(byte[] data) {
-        Properties properties = new Properties();
         try {
-            properties.load(new StringReader(new String(data, UTF_8)));
-        } catch (IllegalArgumentException notProperties) {
-            return;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Map<String, String> texts = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> texts.put(key, properties.getProperty(key)));
-        try {
-            BrokerConfig.of(texts, Map.of());
+            LoadedConfig.parse(Path.of("node.properties"), data, Map.of());
         } catch (ConfigException refused) {
             if (refused.problems().isEmpty()) {
                 throw new AssertionError("refused for no reason", refused);

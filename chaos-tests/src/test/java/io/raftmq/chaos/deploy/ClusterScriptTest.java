@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -129,6 +131,21 @@ class ClusterScriptTest {
         cluster("start", "--nodes", "1", "--base-port", basePort, "--set", "right=1", "--set", "good=2");
         assertThat(directory.resolve("settings")).content().isEqualTo("right=1\ngood=2\n");
         assertThat(directory.resolve("n1/node.properties")).content().endsWith("right=1\ngood=2\n");
+
+        cluster("start", "--set", "right=3", "--set", "log.segment.bytes=64MiB");
+        assertThat(directory.resolve("settings")).content().isEqualTo("good=2\nright=3\nlog.segment.bytes=64MiB\n");
+        assertThat(directory.resolve("n1/node.properties")).content().containsOnlyOnce("log.segment.bytes");
+    }
+
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @ValueSource(strings = {"", "xx_XX.UTF-8"})
+    void javaGetsUtf8WithoutAUsableLocale(String lang, @TempDir Path home) throws Exception {
+        Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"LC_ALL=$LC_ALL\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+        environment.putAll(Map.of("JAVA_HOME", home.toString(), "RAFTMQ_NO_BUILD", "1", "LANG", lang, "LC_ALL", "", "LC_CTYPE", ""));
+        assertThat(Script.run(environment, "raftmq", "topic", "list").output()).contains("LC_ALL=C.UTF-8");
     }
 
     @ParameterizedTest

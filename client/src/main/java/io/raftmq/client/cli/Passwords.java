@@ -1,9 +1,8 @@
 package io.raftmq.client.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.raftmq.client.wire.text.PasswordFile;
+import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -23,7 +22,7 @@ final class Passwords {
         }
     }
 
-    /** The password of who gives the command. */
+    /** The caller's password. A byte order mark is kept for {@link PasswordLogin}. */
     static char[] ofCaller(String user, @Nullable Path file) throws IOException {
         String given = file != null ? read(file) : System.getenv("RAFTMQ_PASSWORD");
         if (given == null || given.isEmpty()) {
@@ -45,7 +44,7 @@ final class Passwords {
 
     private static New givenOrGenerated(@Nullable String given) {
         if (given != null && !given.isEmpty()) {
-            return new New(given.toCharArray(), null);
+            return new New(given.replaceFirst("^" + TextFiles.BOM, "").toCharArray(), null);
         }
         byte[] random = new byte[MADE_UP_BYTES];
         new SecureRandom().nextBytes(random);
@@ -53,10 +52,8 @@ final class Passwords {
         return new New(madeUp.toCharArray(), madeUp);
     }
 
-    /** The first line. */
     private static String read(Path file) throws IOException {
-        try (var lines = Files.lines(file, UTF_8)) {
-            return lines.findFirst().orElse("");
-        }
+        PasswordFile read = PasswordFile.read(file);
+        return (read.hadBom() ? TextFiles.BOM : "") + read.password();
     }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.wire.text.Arguments;
+import java.util.Optional;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Units;
@@ -64,6 +66,11 @@ public final class RaftMqCli {
     int run(String... args) {
         PrintWriter text = new PrintWriter(out, false, StandardCharsets.UTF_8);
         PrintWriter errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
+        Optional<String> undecodable = Arguments.undecodable(args);
+        if (undecodable.isPresent()) {
+            errors.println("raftmq: " + undecodable.get());
+            return ExitCodes.USAGE;
+        }
         RootCommand root = new RootCommand(connector, in, out, text, errors, surroundings);
         CommandLine line = Commands.neededFor(root, args)
                 .setOut(text)

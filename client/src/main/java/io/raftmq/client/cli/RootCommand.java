@@ -239,7 +239,7 @@ final class RootCommand {
                 reachability.watch(problem -> warn(problem + ". Retrying for up to " + Units.text(timeout)));
             }
         }
-        return connector.apply(built);
+        return PasswordLogin.connect(connector, options, !json || terminal().err() ? this::warn : warning -> {});
     }
 
     /** The command has ended: nothing more is printed in the background. */

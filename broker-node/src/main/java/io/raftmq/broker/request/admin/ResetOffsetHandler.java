@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.admin;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
@@ -13,6 +15,8 @@ import io.raftmq.meta.model.ConsumerGroup;
 
 /** RESET_OFFSET: moves a group to another offset; in the mode the group is registered with, else queue-bound. */
 final class ResetOffsetHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ResetOffsetHandler.class);
+
     private final PartitionLookup partitions;
 
     ResetOffsetHandler(PartitionLookup partitions) {
@@ -50,9 +54,10 @@ final class ResetOffsetHandler implements ApiHandler {
                 leader.settle(
                         call,
                         leader.leader().decideResetOffset(request, mode, version, leader.nowMs()),
-                        offset -> ResetOffsetResponse.newBuilder()
-                                .setOffset(offset)
-                                .build());
+                        offset -> {
+    LOG.info("consumer group {} reset to offset {} in {}", request.getGroup(), offset, partitions.describe(request.getTopicUid(), request.getPartition()));
+    return ResetOffsetResponse.newBuilder().setOffset(offset).build();
+});
             }
         });
     }

@@ -10,9 +10,13 @@ import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** RESEND_DEAD_LETTERS and DELETE_DEAD_LETTERS: the named letters leave the queue; answered once that is committed. */
 final class TakeDeadLettersHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeDeadLettersHandler.class);
+
     /** What becomes of the letters. */
     @FunctionalInterface
     interface Taking {
@@ -39,9 +43,10 @@ final class TakeDeadLettersHandler implements ApiHandler {
                     leader -> leader.settle(
                             call,
                             taking.decide(leader, request),
-                            taken -> TakeDeadLettersResponse.newBuilder()
-                                    .setTaken(taken)
-                                    .build()));
+                            taken -> {
+LOG.info("{}: {} dead letters of consumer group {} in {}", call.api(), taken, request.getGroup(), partitions.describe(request.getTopicUid(), request.getPartition()));
+return TakeDeadLettersResponse.newBuilder().setTaken(taken).build();
+}));
         }
     }
 }

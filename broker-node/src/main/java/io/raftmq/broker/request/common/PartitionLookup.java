@@ -123,4 +123,9 @@ public final class PartitionLookup {
                 .setTerm(term)
                 .build();
     }
+
+    /** Names a partition for the log. */
+    public String describe(long topicUid, int partition) {
+        return "partition " + partition + " of topic " + image().topic(topicUid).map(Topic::name).orElse("(deleted)");
+    }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.metadata;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.MetaApi;
@@ -31,6 +33,8 @@ import java.util.function.Supplier;
  * transfer, or until the partition's replicas change.
  */
 final class TransferLeaderHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferLeaderHandler.class);
+
     private final Partitions hosted;
     private final Supplier<MetadataImage> image;
     private final MetadataForwarder gateway;
@@ -73,7 +77,10 @@ final class TransferLeaderHandler implements ApiHandler {
         PartitionRuntime runtime = hosted.get(partition.id());
         RaftGroup group = runtime == null ? null : runtime.group();
         if (runtime != null && group != null && group.isLeader()) {
-            prefer(call, partition, request.getNodeId(), () -> transfer(call, runtime, group, to));
+            prefer(call, partition, request.getNodeId(), () -> {
+                LOG.info("transferring leadership of partition {} of topic {} to node {}", request.getPartition(), topic.name(), request.getNodeId());
+                transfer(call, runtime, group, to);
+            });
         } else {
             passOn(call, request, now, partition);
         }

@@ -1,5 +1,6 @@
 package io.raftmq.client.wire.scram;
 
+import io.raftmq.client.wire.text.TextFiles;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -23,6 +24,7 @@ public final class ClusterKey {
     private static final int LEAST_CHARS = 32;
     private static final int MOST_CHARS = 1_024;
     private static final int MOST_KEYS = 4;
+    private static final int MAX_FILE_BYTES = 16 << 10;
     private static final int SALT_BYTES = 16;
     private static final String SALT_OF_SALTS = "raftmq salt of the cluster key";
 
@@ -55,10 +57,7 @@ public final class ClusterKey {
      */
     public static List<char[]> read(Path file) throws IOException {
         refuseIfOpen(file);
-        if (Files.size(file) > MOST_KEYS * MOST_CHARS) {
-            throw new FileSystemException(file + ": too long for a file of at most " + MOST_KEYS + " keys");
-        }
-        List<String> keys = new String(Files.readAllBytes(file), US_ASCII)
+        List<String> keys = TextFiles.decode(TextFiles.bytes(file, MAX_FILE_BYTES))
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

@@ -17,8 +17,8 @@ record Identity(String name, X509Certificate[] chain, PrivateKey key) {
 
     /** @throws IOException naming the file that cannot be used, and why */
     static Identity read(String name, Path certificate, Path key) throws IOException {
-        X509Certificate[] chain = PemFile.certificates(certificate);
-        PrivateKey secret = PemFile.key(key, chain[0].getPublicKey().getAlgorithm());
+        X509Certificate[] chain = PemFile.chain(certificate);
+        PrivateKey secret = PemFile.key(key, chain[0].getPublicKey());
         if (!belongTogether(chain[0], secret)) {
             throw new IOException(key + " is not the key of the (first) certificate in " + certificate);
         }

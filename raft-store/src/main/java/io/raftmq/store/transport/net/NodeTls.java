@@ -1,5 +1,7 @@
 package io.raftmq.store.transport.net;
 
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -75,7 +77,8 @@ public final class NodeTls {
             SslContextBuilder made = SslContextBuilder.forClient()
                     .keyManager(certificate.toFile(), key.toFile())
                     .endpointIdentificationAlgorithm(null);
-            return new NodeTls(mode, build(taken, authority), build(made, authority));
+            return new NodeTls(mode, 
+ build(taken.trustManager(authority.toFile())), build(made.trustManager(authority.toFile())));
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IOException(
                     "TLS between nodes cannot use " + certificate + ", " + key + " and " + authority
@@ -84,8 +87,19 @@ public final class NodeTls {
         }
     }
 
-    private static SslContext build(SslContextBuilder builder, Path authority) throws SSLException {
-        return builder.trustManager(authority.toFile())
+    /** As {@link #of(Mode, Path, Path, Path)}, for a caller that has read the files. */
+    public static NodeTls of(Mode mode, X509Certificate[] chain, PrivateKey key, X509Certificate[] authorities)
+            throws SSLException {
+        if (mode == Mode.OFF) {
+            return OFF;
+        }
+        SslContextBuilder taken = SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
+        SslContextBuilder made = SslContextBuilder.forClient().keyManager(key, chain).endpointIdentificationAlgorithm(null);
+        return new NodeTls(mode, build(taken.trustManager(authorities)), build(made.trustManager(authorities)));
+    }
+
+    private static SslContext build(SslContextBuilder builder) throws SSLException {
+        return builder
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)
                 .build();
