@@ -1,8 +1,8 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.config.LoadedConfig;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
+import io.raftmq.broker.config.LoadedConfig;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -47,7 +47,8 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
             return System.out;
         }
         try {
-            return new RotatingFile(Path.of(file), Long.getLong(MAX_BYTES_PROPERTY, -1), Integer.getInteger(KEEP_PROPERTY, 1));
+            return new RotatingFile(
+                    Path.of(file), Long.getLong(MAX_BYTES_PROPERTY, -1), Integer.getInteger(KEEP_PROPERTY, 1));
         } catch (IOException e) {
             System.err.println("log.file is not writable; logging to standard output: " + e);
             return System.out;

@@ -1,11 +1,9 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.admin.ChangeLog;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
+import io.raftmq.broker.admin.ChangeLog;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ImageWaits;
@@ -59,6 +57,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds a node's parts in phases, and registers each with the closing order. */
 final class NodeAssembly {

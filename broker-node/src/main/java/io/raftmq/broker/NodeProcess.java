@@ -1,16 +1,16 @@
 package io.raftmq.broker;
 
-import java.util.Set;
-import io.raftmq.broker.config.Setting;
-import io.raftmq.broker.config.LoadedConfig;
-import java.util.stream.Collectors;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LoadedConfig;
+import io.raftmq.broker.config.Setting;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +44,15 @@ final class NodeProcess {
             exitCode.set(StartException.NOT_TAKEN);
             stop.countDown();
         });
-        Thread hook = new Thread(() -> {
-            if (exitCode.get() == STOPPED) {
-                log.info("node {}: stopping: the process received a signal to terminate", config.nodeId());
-            }
-            node.close();
-            log.info("node {}: stopped", config.nodeId());
-        }, "shutdown");
+        Thread hook = new Thread(
+                () -> {
+                    if (exitCode.get() == STOPPED) {
+                        log.info("node {}: stopping: the process received a signal to terminate", config.nodeId());
+                    }
+                    node.close();
+                    log.info("node {}: stopped", config.nodeId());
+                },
+                "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             node.start();

@@ -1,9 +1,9 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
+import io.raftmq.broker.config.LoadedConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -35,7 +35,8 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--check-config",
-            description = "Only validate the configuration: print OK and the values in force, or every problem, and exit with status 0 or 1.")
+            description =
+                    "Only validate the configuration: print OK and the values in force, or every problem, and exit with status 0 or 1.")
     private boolean checkOnly;
 
     @Override
@@ -65,8 +66,9 @@ final class ServerCommand implements Callable<Integer> {
             out.println(problems.isEmpty() ? "OK" : String.join(System.lineSeparator(), problems));
             loaded.warnings().forEach(warning -> out.println("warning: " + warning));
             if (problems.isEmpty()) {
-                loaded.values().forEach(value -> out.println(
-                        value.assignment() + "  # " + (value.source().isEmpty() ? "default" : value.source())));
+                loaded.values()
+                        .forEach(value -> out.println(
+                                value.assignment() + "  # " + (value.source().isEmpty() ? "default" : value.source())));
             }
             out.flush();
             return problems.isEmpty() ? NodeProcess.STOPPED : NodeProcess.BAD_CONFIGURATION;

@@ -1,8 +1,8 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
+import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.meta.record.FeatureLevel;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.raftmq.broker;
 
-import java.security.cert.X509Certificate;
-import io.raftmq.client.wire.tls.PemFile;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
 import io.raftmq.broker.identity.Founder;
@@ -10,6 +8,7 @@ import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
+import io.raftmq.client.wire.tls.PemFile;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.model.Directory;
 import io.raftmq.meta.model.MetadataImage;
@@ -24,6 +23,7 @@ import io.raftmq.store.transport.net.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -82,7 +82,10 @@ final class Startup {
         try {
             X509Certificate[] chain = PemFile.chain(tls.certificate());
             return NodeTls.of(
-                    mode, chain, PemFile.key(tls.key(), chain[0].getPublicKey()), PemFile.certificates(tls.authority()));
+                    mode,
+                    chain,
+                    PemFile.key(tls.key(), chain[0].getPublicKey()),
+                    PemFile.certificates(tls.authority()));
         } catch (IOException e) {
             throw new IOException("TLS between nodes: " + e.getMessage(), e);
         }

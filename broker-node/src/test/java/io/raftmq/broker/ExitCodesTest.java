@@ -56,7 +56,8 @@ class ExitCodesTest {
 
         Ended good = end(start(Map.of(), "--check-config"));
         assertThat(good.code).isZero();
-        assertThat(good.output).containsSubsequence("OK", "node.id=1  # ", ", line ", "topic.retention.time=3d  # default");
+        assertThat(good.output)
+                .containsSubsequence("OK", "node.id=1  # ", ", line ", "topic.retention.time=3d  # default");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Message;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.User;
 import io.raftmq.client.cli.RaftMqCli;
@@ -44,18 +45,28 @@ class NodeLogTest {
                 "access=Require",
                 "access.key-file=" + key,
                 "log.file=" + log));
-        Process node = Jvms.start(dir.resolve("out"), List.of("-Dlogback.configurationFile=logback.xml"), Main.class, "server", "--config", config.toString());
+        Process node = Jvms.start(
+                dir.resolve("out"),
+                List.of("-Dlogback.configurationFile=logback.xml"),
+                Main.class,
+                "server",
+                "--config",
+                config.toString());
         String clusterId;
         try {
-            Nodes.await("the start", () -> Files.exists(log) && Files.readString(log).contains("serves clients at"));
+            Nodes.await(
+                    "the start",
+                    () -> Files.exists(log) && Files.readString(log).contains("serves clients at"));
             try (RaftMqClient client = RaftMqClient.connect(ClientOptions.builder(address)
                     .credentials(ClusterKey.USER, KEY.toCharArray())
                     .build())) {
                 client.admin().createUser(new User("old", false, User.Grants.NONE), "\uFEFFtiger-lily".toCharArray());
+                cli(0, "--key-file " + key + " topic create orders --partitions 1");
+                client.producer().send(Message.builder("orders").body("first").build());
                 clusterId = client.admin().describeCluster().clusterId();
             }
             for (String command : List.of(
-                    "topic create orders --partitions 1",
+                    "consume --topic orders --group billing --count 1",
                     "topic alter orders --retention 1w",
                     "group alter billing --max-attempts 3",
                     "group reset-offset billing --topic orders --to earliest",
@@ -91,12 +102,14 @@ class NodeLogTest {
 
     private void logInWithPasswordFiles() throws Exception {
         String withBom = " cluster describe --password-file " + write("\uFEFFtiger-lily\r\n");
-        assertThat(cli(0, "--user bob cluster describe --password-file " + write("tiger-lily\n"))).isEmpty();
+        assertThat(cli(0, "--user bob cluster describe --password-file " + write("tiger-lily\n")))
+                .isEmpty();
         assertThat(cli(0, "--user bob" + withBom)).isEmpty();
         assertThat(cli(0, "--user old" + withBom)).contains("begins with a byte order mark");
         assertThat(cli(-1, "--user bob cluster describe --password-file " + write("tiger-lily \n")))
                 .contains("ends with a space", "wrong user or password");
-        assertThat(cli(-1, "user create eve --new-password-file " + write("\ntiger-lily\n"))).contains("line 1 is empty");
+        assertThat(cli(-1, "user create eve --new-password-file " + write("\ntiger-lily\n")))
+                .contains("line 1 is empty");
         assertThat(cli(2, "produce --topic zh --tag \uFFFD")).contains("is not valid text in the locale's encoding");
     }
 

@@ -55,6 +55,8 @@ class StandalonePortsTest {
     }
 
     private static BrokerConfig config(Map<String, String> environment, String... arguments) throws Exception {
-        return CommandLine.populateCommand(new StandaloneCommand(), arguments).config(environment).config();
+        return CommandLine.populateCommand(new StandaloneCommand(), arguments)
+                .config(environment)
+                .config();
     }
 }

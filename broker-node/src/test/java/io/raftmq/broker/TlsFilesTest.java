@@ -45,14 +45,16 @@ class TlsFilesTest {
     @Test
     void theRaftPortTakesACombinedFileWithABom() throws Exception {
         String certificate = Files.readString(authority.issue("node 1"));
-        Path both = Files.writeString(dir.resolve("both.pem"), "\uFEFF" + Files.readString(authority.key("node 1")) + certificate);
+        Path both = Files.writeString(
+                dir.resolve("both.pem"), "\uFEFF" + Files.readString(authority.key("node 1")) + certificate);
         settings.putAll(Map.of(
                 "raft.tls", "require",
                 "raft.tls.certificate", both.toString(),
                 "raft.tls.key", both.toString(),
                 "raft.tls.authority", authority.file().toString()));
         assertThat(problems()).isEmpty();
-        assertThat(Startup.tls(Nodes.config(1, dir.resolve("data"), settings).raftTls())).isNotSameAs(NodeTls.OFF);
+        assertThat(Startup.tls(Nodes.config(1, dir.resolve("data"), settings).raftTls()))
+                .isNotSameAs(NodeTls.OFF);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.raftmq.client;
 
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

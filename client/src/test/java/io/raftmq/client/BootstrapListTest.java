@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Test;
 class BootstrapListTest {
     @Test
     void semicolonsSeparateAndThePortHasADefault() {
-        assertThat(ClientOptions.builder("127.0.0.1:1;127.0.0.2 , mq-3;[::1];").build().bootstrap())
+        assertThat(ClientOptions.builder("127.0.0.1:1;127.0.0.2 , mq-3;[::1];")
+                        .build()
+                        .bootstrap())
                 .containsExactly("127.0.0.1:1", "127.0.0.2:9711", "mq-3:9711", "[::1]:9711");
     }
 

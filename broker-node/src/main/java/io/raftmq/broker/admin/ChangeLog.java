@@ -37,17 +37,23 @@ public final class ChangeLog implements Consumer<MetadataImage> {
             return;
         } else if (!before.formed()) {
             log.accept(membership(now));
-        } else if (now.featureLevel() != before.featureLevel() || !now.settings().equals(before.settings())) {
+        } else if (now.featureLevel() != before.featureLevel()
+                || !now.settings().equals(before.settings())) {
             log.accept("cluster changed: feature level " + now.featureLevel() + ", " + fields(now.settings()));
         }
         compare(now, MetadataImage::nodes, (id, node) -> "node " + id, ChangeLog::describe);
         compare(now, MetadataImage::topics, (uid, topic) -> "topic " + topic.name(), ChangeLog::describe);
         compare(now, MetadataImage::groups, (name, group) -> "consumer group " + name, group -> "mode " + group.mode());
-        compare(now, MetadataImage::groupSettings, (name, settings) -> "settings of consumer group " + name, ChangeLog::fields);
+        compare(
+                now,
+                MetadataImage::groupSettings,
+                (name, settings) -> "settings of consumer group " + name,
+                ChangeLog::fields);
         compare(
                 now,
                 MetadataImage::quotas,
-                (key, quota) -> "quota of " + quota.kind().name().toLowerCase(Locale.ROOT).replace("quota_", "") + " " + quota.name(),
+                (key, quota) -> "quota of "
+                        + quota.kind().name().toLowerCase(Locale.ROOT).replace("quota_", "") + " " + quota.name(),
                 ChangeLog::fields);
         compare(now, MetadataImage::users, (name, user) -> "user " + name, ChangeLog::describe);
         changed(before.users(), now.users(), this::secrets);

@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 
 /** Splits the text of a properties file into entries with line numbers. {@link FileValue} interprets the values. */
 final class ConfigFile {
-    private static final Pattern ENTRY =
-            Pattern.compile("((?:\\\\.|[^\\s=:\\\\])*+)\\s*+[=:]?(.*)", Pattern.DOTALL);
+    private static final Pattern ENTRY = Pattern.compile("((?:\\\\.|[^\\s=:\\\\])*+)\\s*+[=:]?(.*)", Pattern.DOTALL);
 
     private ConfigFile() {}
 

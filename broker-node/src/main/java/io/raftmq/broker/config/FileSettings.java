@@ -91,7 +91,8 @@ final class FileSettings {
             warnings.add(at(
                     entry,
                     "'" + used + "' stays in use, because it exists and earlier releases read the value literally. To"
-                            + " change that, stop the node, move it" + (meant == null ? " and correct the value" : " to '" + meant + "'")));
+                            + " change that, stop the node, move it"
+                            + (meant == null ? " and correct the value" : " to '" + meant + "'")));
         }
         return literal;
     }
@@ -105,7 +106,8 @@ final class FileSettings {
                             + " # to begin a comment"));
             return literal;
         } else if (!literal.equals("'" + value + "'") || !value.contains("#")) {
-            warnings.add(at(entry, "the rack is '" + value + "'; earlier releases read this line as '" + literal + "'"));
+            warnings.add(
+                    at(entry, "the rack is '" + value + "'; earlier releases read this line as '" + literal + "'"));
         }
         return value;
     }

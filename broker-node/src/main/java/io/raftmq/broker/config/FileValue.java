@@ -20,16 +20,19 @@ final class FileValue {
     static String read(String raw, ValueKind kind, Map<String, String> environment) {
         String text = raw.strip();
         int quote = text.isEmpty() ? -1 : OPENING_QUOTES.indexOf(text.charAt(0));
-        String value = quote < 0 ? raw.substring(0, commentStart(raw)).strip() : quoted(text, CLOSING_QUOTES.charAt(quote));
+        String value =
+                quote < 0 ? raw.substring(0, commentStart(raw)).strip() : quoted(text, CLOSING_QUOTES.charAt(quote));
         if (value.contains(TextFiles.UNDECODABLE)) {
             throw new ValueException(value, "is not UTF-8; save the file as UTF-8");
         } else if (text.startsWith("'")) {
             return value;
         }
         for (Matcher escape = ESCAPE.matcher(value); escape.find(); ) {
-            if (escape.group(1).length() == 1 && Character.isLetterOrDigit(escape.group(1).charAt(0))) {
+            if (escape.group(1).length() == 1
+                    && Character.isLetterOrDigit(escape.group(1).charAt(0))) {
                 throw new ValueException(
-                        value, "has a backslash, which starts an escape; write / in a path, or put the value in single quotes");
+                        value,
+                        "has a backslash, which starts an escape; write / in a path, or put the value in single quotes");
             }
         }
         value = expand(unescape(value), environment);
@@ -59,15 +62,20 @@ final class FileValue {
     }
 
     static String unescape(String text) {
-        return ESCAPE.matcher(text).replaceAll(escape -> Matcher.quoteReplacement(switch (escape.group(1)) {
-            case "t" -> "\t";
-            case "n" -> "\n";
-            case "r" -> "\r";
-            case "f" -> "\f";
-            default -> escape.group(1).startsWith("u") && escape.group(1).length() > 1
-                    ? Character.toString(Integer.parseInt(escape.group(1).substring(1), 16))
-                    : escape.group(1);
-        }));
+        return ESCAPE.matcher(text)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        switch (escape.group(1)) {
+                            case "t" -> "\t";
+                            case "n" -> "\n";
+                            case "r" -> "\r";
+                            case "f" -> "\f";
+                            default ->
+                                escape.group(1).startsWith("u")
+                                                && escape.group(1).length() > 1
+                                        ? Character.toString(
+                                                Integer.parseInt(escape.group(1).substring(1), 16))
+                                        : escape.group(1);
+                        }));
     }
 
     private static String quoted(String text, char closing) {

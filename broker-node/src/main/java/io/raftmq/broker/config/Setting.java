@@ -87,7 +87,8 @@ public enum Setting {
             "",
             "This node's certificate (PEM), read at startup. Any peer with a certificate signed by the"
                     + " cluster's CA is trusted as a node."),
-    RAFT_TLS_KEY("raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, not encrypted, or PKCS #12)."),
+    RAFT_TLS_KEY(
+            "raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, not encrypted, or PKCS #12)."),
     RAFT_TLS_AUTHORITY(
             "raft.tls.authority",
             ValueKind.PATH,

@@ -1,14 +1,14 @@
 package io.raftmq.broker.config;
 
-import java.util.HashMap;
-import java.util.Locale;
 import io.raftmq.client.wire.text.Booleans;
 import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -70,7 +70,9 @@ final class SettingValues {
         } else if (kind == ValueKind.BOOLEAN) {
             return String.valueOf(Booleans.parse(text));
         }
-        return kind == ValueKind.PATH && !text.isEmpty() ? Path.of(text).toAbsolutePath().toString() : text;
+        return kind == ValueKind.PATH && !text.isEmpty()
+                ? Path.of(text).toAbsolutePath().toString()
+                : text;
     }
 
     private static long parse(Setting setting, String text) {

@@ -22,14 +22,16 @@ final class UnknownKeys {
         return "unknown setting"
                 + foreign("RocketMQ", ofRocketMq(lower))
                         .or(() -> foreign("Kafka", ofKafka(lower)))
-                        .or(() -> NearestName.of(lower.replaceFirst("^raftmq[._]", "").replace('_', '.'), known)
+                        .or(() -> NearestName.of(
+                                        lower.replaceFirst("^raftmq[._]", "").replace('_', '.'), known)
                                 .map(name -> "; did you mean " + name + "?"))
                         .orElse("");
     }
 
     private static Optional<String> foreign(String product, @Nullable String ours) {
         return Optional.ofNullable(ours)
-                .map(text -> "; it is " + product + "'s, and RaftMQ " + (text.startsWith(NO_SETTING) ? "" : "uses ") + text);
+                .map(text ->
+                        "; it is " + product + "'s, and RaftMQ " + (text.startsWith(NO_SETTING) ? "" : "uses ") + text);
     }
 
     private static @Nullable String ofRocketMq(String key) {
@@ -53,7 +55,8 @@ final class UnknownKeys {
             case "aclenable", "authenticationenabled", "authorizationenabled" -> "access";
             case "flushdisktype" -> "the topic option --flush";
             case "maxmessagesize" -> "the topic option --max-message-bytes";
-            case "brokerrole", "enabledlegercommitlog", "enablecontrollermode" -> NO_SETTING + "Raft elects each partition's leader";
+            case "brokerrole", "enabledlegercommitlog", "enablecontrollermode" ->
+                NO_SETTING + "Raft elects each partition's leader";
             case "autocreatesubscriptiongroup" -> NO_SETTING + "a group is created by its first consumer";
             case "enablepropertyfilter" -> NO_SETTING + "SQL filters are always on";
             default -> null;
@@ -67,8 +70,10 @@ final class UnknownKeys {
             case "log.dir", "log.dirs", "metadata.log.dir" -> "data.dir";
             case "listeners" -> "listen.host and client.port";
             case "advertised.listeners" -> "advertised.host";
-            case "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect" -> "cluster.initial";
-            case "log.retention.hours", "log.retention.minutes", "log.retention.ms" -> "topic.retention.time, with a unit";
+            case "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect" ->
+                "cluster.initial";
+            case "log.retention.hours", "log.retention.minutes", "log.retention.ms" ->
+                "topic.retention.time, with a unit";
             case "log.retention.bytes" -> "topic.retention.bytes";
             case "log.retention.check.interval.ms" -> "retention.check, with a unit";
             case "auto.create.topics.enable" -> "topic.auto-create";
@@ -85,7 +90,8 @@ final class UnknownKeys {
             case "default.replication.factor" -> "the topic option --replicas";
             case "message.max.bytes" -> "the topic option --max-message-bytes";
             case "log.flush.interval.messages", "log.flush.interval.ms" -> "the topic option --flush";
-            case "min.insync.replicas", "unclean.leader.election.enable" -> NO_SETTING + "a write needs a majority of the replicas";
+            case "min.insync.replicas", "unclean.leader.election.enable" ->
+                NO_SETTING + "a write needs a majority of the replicas";
             case "process.roles" -> NO_SETTING + "every node can have every role";
             default -> null;
         };

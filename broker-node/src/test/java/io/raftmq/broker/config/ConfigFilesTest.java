@@ -43,7 +43,8 @@ class ConfigFilesTest {
                 ("# 节点配置\n" + MINIMAL).getBytes(gbk),
                 "node.id=1 # 乗\ndata.dir=data".getBytes(gbk),
                 "! old style\n  node.id : 1\ndata.dir   da\\\n    ta\n".getBytes(UTF_8))) {
-            assertThat(LoadedConfig.parse(FILE, content, Map.of()).config()).isEqualTo(parse(MINIMAL).config());
+            assertThat(LoadedConfig.parse(FILE, content, Map.of()).config())
+                    .isEqualTo(parse(MINIMAL).config());
         }
     }
 
@@ -87,8 +88,13 @@ class ConfigFilesTest {
         LoadedConfig loaded = parse(MINIMAL + line);
         assertThat(loaded.values().get(setting.ordinal()).text()).isEqualTo(expected);
         assertThat(loaded.values().get(setting.ordinal()).source()).isEqualTo("node.properties, line 3");
-        String written = loaded.values().stream().map(value -> value.assignment() + "  # comment").collect(Collectors.joining("\n"));
-        assertThat(parse(written).values()).map(LoadedConfig.Value::text).isEqualTo(loaded.values().stream().map(LoadedConfig.Value::text).toList());
+        String written = loaded.values().stream()
+                .map(value -> value.assignment() + "  # comment")
+                .collect(Collectors.joining("\n"));
+        assertThat(parse(written).values())
+                .map(LoadedConfig.Value::text)
+                .isEqualTo(
+                        loaded.values().stream().map(LoadedConfig.Value::text).toList());
     }
 
     @ParameterizedTest
@@ -125,7 +131,8 @@ class ConfigFilesTest {
 
     @Test
     void aCommentDoesNotHideAWildcardAddress() {
-        assertThatThrownBy(() -> parse(MINIMAL + "listen.host=0.0.0.0 # all")).hasMessageContaining("advertised.host: is required");
+        assertThatThrownBy(() -> parse(MINIMAL + "listen.host=0.0.0.0 # all"))
+                .hasMessageContaining("advertised.host: is required");
     }
 
     @Test
@@ -149,7 +156,8 @@ class ConfigFilesTest {
 
     @Test
     void dataUnderALiteralPathStaysInUse() throws Exception {
-        Map<String, String> literals = Map.of("a # fast disk", "a # fast disk", "${UNSET}", "${UNSET}", "b\\data", "bdata");
+        Map<String, String> literals =
+                Map.of("a # fast disk", "a # fast disk", "${UNSET}", "${UNSET}", "b\\data", "bdata");
         for (Map.Entry<String, String> literal : literals.entrySet()) {
             Path old = holdData(literal.getValue());
             LoadedConfig loaded = parse("node.id=1\ndata.dir=" + dir + "/" + literal.getKey());
@@ -157,11 +165,13 @@ class ConfigFilesTest {
             assertThat(loaded.warnings()).singleElement().asString().contains(old + "' stays in use");
         }
         holdData("a");
-        assertThatThrownBy(() -> parse("node.id=1\ndata.dir=" + dir + "/a # fast disk")).hasMessageContaining("hold a node's data");
+        assertThatThrownBy(() -> parse("node.id=1\ndata.dir=" + dir + "/a # fast disk"))
+                .hasMessageContaining("hold a node's data");
     }
 
     private Path holdData(String name) throws Exception {
-        return Files.createFile(Files.createDirectory(dir.resolve(name)).resolve("identity")).getParent();
+        return Files.createFile(Files.createDirectory(dir.resolve(name)).resolve("identity"))
+                .getParent();
     }
 
     private static LoadedConfig parse(String text) throws ConfigException {

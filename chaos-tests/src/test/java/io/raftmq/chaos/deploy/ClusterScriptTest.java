@@ -144,7 +144,8 @@ class ClusterScriptTest {
         Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho \"LC_ALL=$LC_ALL\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        environment.putAll(Map.of("JAVA_HOME", home.toString(), "RAFTMQ_NO_BUILD", "1", "LANG", lang, "LC_ALL", "", "LC_CTYPE", ""));
+        environment.putAll(Map.of(
+                "JAVA_HOME", home.toString(), "RAFTMQ_NO_BUILD", "1", "LANG", lang, "LC_ALL", "", "LC_CTYPE", ""));
         assertThat(Script.run(environment, "raftmq", "topic", "list").output()).contains("LC_ALL=C.UTF-8");
     }
 

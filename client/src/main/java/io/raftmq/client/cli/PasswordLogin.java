@@ -27,7 +27,8 @@ final class PasswordLogin {
             return connector.apply(given);
         }
         try {
-            return loggedIn(connector.apply(options.credentials(credentials.user(), visible.toCharArray()).build()));
+            return loggedIn(connector.apply(options.credentials(credentials.user(), visible.toCharArray())
+                    .build()));
         } catch (RaftMqException e) {
             if (e.code() != FailureCode.UNAUTHENTICATED) {
                 throw e;

@@ -1,10 +1,9 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.wire.text.Arguments;
-import java.util.Optional;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.text.Arguments;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
@@ -12,6 +11,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
 

@@ -1,7 +1,5 @@
 package io.raftmq.broker.request.admin;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
@@ -12,6 +10,8 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import io.raftmq.meta.model.ConsumerGroup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** RESET_OFFSET: moves a group to another offset; in the mode the group is registered with, else queue-bound. */
 final class ResetOffsetHandler implements ApiHandler {
@@ -52,12 +52,16 @@ final class ResetOffsetHandler implements ApiHandler {
         partition.submit(call, leader -> {
             if (leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
                 leader.settle(
-                        call,
-                        leader.leader().decideResetOffset(request, mode, version, leader.nowMs()),
-                        offset -> {
-    LOG.info("consumer group {} reset to offset {} in {}", request.getGroup(), offset, partitions.describe(request.getTopicUid(), request.getPartition()));
-    return ResetOffsetResponse.newBuilder().setOffset(offset).build();
-});
+                        call, leader.leader().decideResetOffset(request, mode, version, leader.nowMs()), offset -> {
+                            LOG.info(
+                                    "consumer group {} reset to offset {} in {}",
+                                    request.getGroup(),
+                                    offset,
+                                    partitions.describe(request.getTopicUid(), request.getPartition()));
+                            return ResetOffsetResponse.newBuilder()
+                                    .setOffset(offset)
+                                    .build();
+                        });
             }
         });
     }

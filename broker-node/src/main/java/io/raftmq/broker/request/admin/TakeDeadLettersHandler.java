@@ -40,13 +40,17 @@ final class TakeDeadLettersHandler implements ApiHandler {
         if (partition != null) {
             partition.submit(
                     call,
-                    leader -> leader.settle(
-                            call,
-                            taking.decide(leader, request),
-                            taken -> {
-LOG.info("{}: {} dead letters of consumer group {} in {}", call.api(), taken, request.getGroup(), partitions.describe(request.getTopicUid(), request.getPartition()));
-return TakeDeadLettersResponse.newBuilder().setTaken(taken).build();
-}));
+                    leader -> leader.settle(call, taking.decide(leader, request), taken -> {
+                        LOG.info(
+                                "{}: {} dead letters of consumer group {} in {}",
+                                call.api(),
+                                taken,
+                                request.getGroup(),
+                                partitions.describe(request.getTopicUid(), request.getPartition()));
+                        return TakeDeadLettersResponse.newBuilder()
+                                .setTaken(taken)
+                                .build();
+                    }));
         }
     }
 }

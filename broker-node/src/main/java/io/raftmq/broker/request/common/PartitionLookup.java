@@ -126,6 +126,7 @@ public final class PartitionLookup {
 
     /** Names a partition for the log. */
     public String describe(long topicUid, int partition) {
-        return "partition " + partition + " of topic " + image().topic(topicUid).map(Topic::name).orElse("(deleted)");
+        return "partition " + partition + " of topic "
+                + image().topic(topicUid).map(Topic::name).orElse("(deleted)");
     }
 }

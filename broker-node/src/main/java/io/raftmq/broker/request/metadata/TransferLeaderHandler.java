@@ -1,7 +1,5 @@
 package io.raftmq.broker.request.metadata;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.MetaApi;
@@ -26,6 +24,8 @@ import io.raftmq.store.RaftGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * TRANSFER_LEADER: the partition's leader hands it over; any other node passes the request on to that leader. The metadata
@@ -78,7 +78,11 @@ final class TransferLeaderHandler implements ApiHandler {
         RaftGroup group = runtime == null ? null : runtime.group();
         if (runtime != null && group != null && group.isLeader()) {
             prefer(call, partition, request.getNodeId(), () -> {
-                LOG.info("transferring leadership of partition {} of topic {} to node {}", request.getPartition(), topic.name(), request.getNodeId());
+                LOG.info(
+                        "transferring leadership of partition {} of topic {} to node {}",
+                        request.getPartition(),
+                        topic.name(),
+                        request.getNodeId());
                 transfer(call, runtime, group, to);
             });
         } else {

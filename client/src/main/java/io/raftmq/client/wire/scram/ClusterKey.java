@@ -1,8 +1,8 @@
 package io.raftmq.client.wire.scram;
 
-import io.raftmq.client.wire.text.TextFiles;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -15,9 +15,7 @@ final class Der {
 
     /** Text may begin with "0", the tag of a sequence, but not continue with a long length or the tag of an integer. */
     static boolean isSequence(byte[] bytes) {
-        return bytes.length > 8
-                && bytes[0] == SEQUENCE
-                && ((bytes[1] & 0xFC) == 0x80 || bytes[2] == INTEGER);
+        return bytes.length > 8 && bytes[0] == SEQUENCE && ((bytes[1] & 0xFC) == 0x80 || bytes[2] == INTEGER);
     }
 
     /** The one-byte integer with which a sequence begins, or -1. */

@@ -36,7 +36,8 @@ final class KeyStoreFile {
     static KeyStoreFile open(Path file, byte[] bytes) throws IOException {
         Path passwordFile = Path.of(file + ".password");
         boolean hasPassword = Files.exists(passwordFile);
-        char[] password = hasPassword ? PasswordFile.read(passwordFile).password().toCharArray() : new char[0];
+        char[] password =
+                hasPassword ? PasswordFile.read(passwordFile).password().toCharArray() : new char[0];
         KeyStoreFile opened = new KeyStoreFile(file);
         try {
             KeyStore store = KeyStore.getInstance(Der.isSequence(bytes) ? "PKCS12" : "JKS");
@@ -58,7 +59,8 @@ final class KeyStoreFile {
                         ? ", and the password in " + passwordFile + " is wrong"
                         : " with a password; put the password in " + passwordFile;
             }
-            throw new IOException(file + " is a " + (Der.isSequence(bytes) ? "PKCS #12" : "JKS") + " key store" + problem, e);
+            throw new IOException(
+                    file + " is a " + (Der.isSequence(bytes) ? "PKCS #12" : "JKS") + " key store" + problem, e);
         }
     }
 
@@ -76,7 +78,8 @@ final class KeyStoreFile {
 
     private KeyStore.PrivateKeyEntry onlyKey() throws IOException {
         if (keys.size() != 1) {
-            throw new IOException(file + " is a key store with " + keys.size() + " private keys; it must have exactly one");
+            throw new IOException(
+                    file + " is a key store with " + keys.size() + " private keys; it must have exactly one");
         }
         return keys.get(0);
     }

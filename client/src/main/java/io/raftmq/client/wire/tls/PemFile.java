@@ -135,7 +135,8 @@ public final class PemFile {
             int end = text.indexOf("-----", begin.end());
             if (end >= 0 && text.startsWith("-----END ", end)) {
                 blocks.add(new Block(begin.group(1), text.substring(begin.end(), end), place));
-            } else if (text.substring(text.lastIndexOf('\n', begin.start()) + 1, begin.start()).isBlank()) {
+            } else if (text.substring(text.lastIndexOf('\n', begin.start()) + 1, begin.start())
+                    .isBlank()) {
                 throw new IOException(place + " begins a block, " + begin.group(1) + ", that has no END line");
             }
             from = begin.end();

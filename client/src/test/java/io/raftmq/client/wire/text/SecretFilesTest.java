@@ -31,7 +31,8 @@ class SecretFilesTest {
     void aProblemNamesFileAndCause() {
         assertThatThrownBy(() -> read("\ntiger-lily\n", UTF_8)).hasMessageContaining(".txt: line 1 is empty");
         assertThatThrownBy(() -> read("größe", ISO_8859_1)).hasMessageContaining(".txt: line 1 is not UTF-8");
-        assertThatThrownBy(() -> PasswordFile.read(dir.resolve("absent"))).hasMessageEndingWith("absent cannot be read: no such file");
+        assertThatThrownBy(() -> PasswordFile.read(dir.resolve("absent")))
+                .hasMessageEndingWith("absent cannot be read: no such file");
         assertThatThrownBy(() -> PasswordFile.read(dir)).hasMessageEndingWith("it is a directory");
     }
 

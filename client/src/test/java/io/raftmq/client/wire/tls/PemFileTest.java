@@ -27,7 +27,10 @@ class PemFileTest {
 
     @BeforeAll
     static void issue() throws Exception {
-        root = new CertificateBuilder().subject("CN=root").setIsCertificateAuthority(true).buildSelfSigned();
+        root = new CertificateBuilder()
+                .subject("CN=root")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
         ec = new CertificateBuilder().ecp256().subject("CN=node").buildIssuedBy(root);
     }
 
@@ -48,8 +51,10 @@ class PemFileTest {
 
     @Test
     void anAuthorityMayHaveABomOrBeDer() throws Exception {
-        assertThat(PemFile.certificates(write("bom.pem", "\uFEFF" + root.getRootCertificatePEM()))).containsExactly(root.getCertificate());
-        assertThat(PemFile.certificates(Files.write(dir.resolve("root.der"), root.getCertificate().getEncoded())))
+        assertThat(PemFile.certificates(write("bom.pem", "\uFEFF" + root.getRootCertificatePEM())))
+                .containsExactly(root.getCertificate());
+        assertThat(PemFile.certificates(Files.write(
+                        dir.resolve("root.der"), root.getCertificate().getEncoded())))
                 .containsExactly(root.getCertificate());
     }
 
@@ -58,9 +63,12 @@ class PemFileTest {
         X509Bundle rsa = new CertificateBuilder().rsa2048().subject("CN=node").buildIssuedBy(root);
         for (X509Bundle bundle : List.of(ec, rsa)) {
             var key = bundle.getKeyPair().getPrivate();
-            byte[] traditional = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
+            byte[] traditional =
+                    PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
             Path file = write("old.key", pem(key.getAlgorithm() + " PRIVATE KEY", traditional));
-            assertThat(Identity.read("", write("node.pem", bundle.getCertificatePEM()), file).key()).isEqualTo(key);
+            assertThat(Identity.read("", write("node.pem", bundle.getCertificatePEM()), file)
+                            .key())
+                    .isEqualTo(key);
         }
     }
 
@@ -68,7 +76,8 @@ class PemFileTest {
     void readsKeyStores() throws Exception {
         for (String type : List.of("PKCS12", "JKS")) {
             Path store = keyStore(type, type, "changeit");
-            assertThatThrownBy(() -> PemFile.chain(store)).hasMessageEndingWith("put the password in " + store + ".password");
+            assertThatThrownBy(() -> PemFile.chain(store))
+                    .hasMessageEndingWith("put the password in " + store + ".password");
             write(type + ".password", "wrong\n");
             assertThatThrownBy(() -> PemFile.chain(store)).hasMessageEndingWith(".password is wrong");
             write(type + ".password", "changeit\r\n");
@@ -83,13 +92,18 @@ class PemFileTest {
         Path certificate = write("node.pem", ec.getCertificatePEM());
         Path key = write("node.key", ec.getPrivateKeyPEM());
         Path encrypted = write("encrypted.key", "\n" + pem("ENCRYPTED PRIVATE KEY", new byte[16]));
-        assertThatThrownBy(() -> Identity.read("", certificate, encrypted)).hasMessageContaining("encrypted.key, line 2, holds an encrypted key");
-        assertThatThrownBy(() -> Identity.read("", certificate, certificate)).hasMessageEndingWith("node.pem holds no PEM private key");
+        assertThatThrownBy(() -> Identity.read("", certificate, encrypted))
+                .hasMessageContaining("encrypted.key, line 2, holds an encrypted key");
+        assertThatThrownBy(() -> Identity.read("", certificate, certificate))
+                .hasMessageEndingWith("node.pem holds no PEM private key");
         assertThatThrownBy(() -> Identity.read("", key, key)).hasMessageEndingWith("node.key holds no PEM certificate");
         Path reversed = write("reversed.pem", root.getCertificatePEM() + ec.getCertificatePEM());
-        assertThatThrownBy(() -> Identity.read("", reversed, key)).hasMessageContaining("is not the key of the (first) certificate");
+        assertThatThrownBy(() -> Identity.read("", reversed, key))
+                .hasMessageContaining("is not the key of the (first) certificate");
         Path cut = write("cut.pem", ec.getCertificatePEM().substring(0, 100));
-        assertThatThrownBy(() -> PemFile.chain(cut)).hasMessageContaining("cut.pem, line 1,").hasMessageContaining("no END line");
+        assertThatThrownBy(() -> PemFile.chain(cut))
+                .hasMessageContaining("cut.pem, line 1,")
+                .hasMessageContaining("no END line");
     }
 
     private static void assertIdentity(Path file) throws Exception {
@@ -101,7 +115,8 @@ class PemFileTest {
     private Path keyStore(String name, String type, String password) throws Exception {
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
-        store.setKeyEntry("node", ec.getKeyPair().getPrivate(), password.toCharArray(), ec.getCertificatePathWithRoot());
+        store.setKeyEntry(
+                "node", ec.getKeyPair().getPrivate(), password.toCharArray(), ec.getCertificatePathWithRoot());
         try (OutputStream out = Files.newOutputStream(dir.resolve(name))) {
             store.store(out, password.toCharArray());
         }
@@ -109,7 +124,8 @@ class PemFileTest {
     }
 
     private static String pem(String label, byte[] der) {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + label + "-----\n";
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + label
+                + "-----\n";
     }
 
     private Path write(String name, String text) throws Exception {

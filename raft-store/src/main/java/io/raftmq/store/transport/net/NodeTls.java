@@ -1,7 +1,5 @@
 package io.raftmq.store.transport.net;
 
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -15,6 +13,8 @@ import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
@@ -77,8 +77,8 @@ public final class NodeTls {
             SslContextBuilder made = SslContextBuilder.forClient()
                     .keyManager(certificate.toFile(), key.toFile())
                     .endpointIdentificationAlgorithm(null);
-            return new NodeTls(mode, 
- build(taken.trustManager(authority.toFile())), build(made.trustManager(authority.toFile())));
+            return new NodeTls(
+                    mode, build(taken.trustManager(authority.toFile())), build(made.trustManager(authority.toFile())));
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IOException(
                     "TLS between nodes cannot use " + certificate + ", " + key + " and " + authority
@@ -94,15 +94,13 @@ public final class NodeTls {
             return OFF;
         }
         SslContextBuilder taken = SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
-        SslContextBuilder made = SslContextBuilder.forClient().keyManager(key, chain).endpointIdentificationAlgorithm(null);
+        SslContextBuilder made =
+                SslContextBuilder.forClient().keyManager(key, chain).endpointIdentificationAlgorithm(null);
         return new NodeTls(mode, build(taken.trustManager(authorities)), build(made.trustManager(authorities)));
     }
 
     private static SslContext build(SslContextBuilder builder) throws SSLException {
-        return builder
-                .sslProvider(SslProvider.JDK)
-                .protocols(PROTOCOL)
-                .build();
+        return builder.sslProvider(SslProvider.JDK).protocols(PROTOCOL).build();
     }
 
     /**
