@@ -177,7 +177,7 @@ class OperatorMistakesTest {
         for (String time : List.of("1798606296638", "1798606296", "20260131")) {
             assertThat(cli(1, reset + "--partition 0 --to " + time)).contains("looks like a time");
         }
-        assertThat(cli(2, reset + "--to 1798606296638")).contains("2026-12-30T").doesNotContain("--partition");
+        assertThat(cli(2, reset + "--to 1798606296")).contains("@1798606296").doesNotContain("--partition");
         assertThat(cli(1, reset + "--to " + Instant.now().plus(Duration.ofHours(2))))
                 .contains("in the future");
         assertThat(cli(1, "group skip moved --topic other")).contains("does not subscribe");

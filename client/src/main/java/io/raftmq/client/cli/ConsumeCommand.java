@@ -133,8 +133,8 @@ final class ConsumeCommand implements Callable<Integer> {
             throw new IllegalArgumentException("name one topic, as in 'raftmq consume orders'");
         }
         checkOptions();
-        StartFrom start = from == null ? StartFrom.earliest() : Positions.startFrom(from);
-        Instant end = until == null ? null : Positions.time(until);
+        StartFrom start = from == null ? StartFrom.earliest() : Positions.startFrom(root, from);
+        Instant end = until == null ? null : Positions.time(root, until);
         ConsumeOutput out =
                 new ConsumeOutput(root.bytes(), root.json() ? Format.JSON : meta ? Format.META : Format.BODY);
         try (RaftMqClient client = root.connect()) {

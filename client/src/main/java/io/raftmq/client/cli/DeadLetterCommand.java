@@ -10,8 +10,6 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import java.io.IOException;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,9 +116,9 @@ final class DeadLetterCommand {
             @ArgGroup(validate = false) @Nullable Which which,
             @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
                     boolean all) {
-        checkMeant(which, all);
+        DeadLetterFilter selected = selection(which, all);
         try (RaftMqClient client = root.connect()) {
-            long resent = client.admin().resendDeadLetters(group, filter(which));
+            long resent = client.admin().resendDeadLetters(group, selected);
             root.print(Shown.of("resent " + resent, Json.map("resent", resent)));
         }
         return ExitCodes.OK;
@@ -134,26 +132,28 @@ final class DeadLetterCommand {
                     boolean all,
             @Mixin Confirmation confirmation)
             throws IOException {
-        checkMeant(which, all);
+        DeadLetterFilter selected = selection(which, all);
         confirmation.ask(
                 root,
-                "Delete " + (filter(which).equals(DeadLetterFilter.all()) ? "all" : "the selected")
+                "Delete " + (selected.equals(DeadLetterFilter.all()) ? "all" : "the selected")
                         + " dead letters of group " + group + "?");
         try (RaftMqClient client = root.connect()) {
-            long deleted = client.admin().deleteDeadLetters(group, filter(which));
+            long deleted = client.admin().deleteDeadLetters(group, selected);
             root.print(Shown.of("deleted " + deleted, Json.map("deleted", deleted)));
         }
         return ExitCodes.OK;
     }
 
-    private static void checkMeant(@Nullable Which which, boolean all) {
-        if (!all && filter(which).equals(DeadLetterFilter.all())) {
+    private DeadLetterFilter selection(@Nullable Which which, boolean all) {
+        DeadLetterFilter selected = filter(which);
+        if (!all && selected.equals(DeadLetterFilter.all())) {
             throw new IllegalArgumentException(
                     "select dead letters with a filter option such as --id or --key, or use --all");
         }
+        return selected;
     }
 
-    private static DeadLetterFilter filter(@Nullable Which which) {
+    private DeadLetterFilter filter(@Nullable Which which) {
         return which == null
                 ? DeadLetterFilter.all()
                 : new DeadLetterFilter(
@@ -161,17 +161,8 @@ final class DeadLetterCommand {
                         which.id == null ? null : MessageId.parse(which.id),
                         which.key,
                         which.tag,
-                        which.from == null ? null : time(which.from),
-                        which.until == null ? null : time(which.until));
-    }
-
-    private static Instant time(String text) {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a valid time; use the form 2026-01-31T12:00:00Z", e);
-        }
+                        which.from == null ? null : Positions.time(root, which.from),
+                        which.until == null ? null : Positions.time(root, which.until));
     }
 
     private static Map<String, ?> json(DeadLetter letter) {

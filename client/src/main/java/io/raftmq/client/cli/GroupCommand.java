@@ -140,11 +140,11 @@ final class GroupCommand {
         try (RaftMqClient client = root.connect()) {
             ResetRun run = new ResetRun(root, client.admin(), group, topic, dryRun);
             if (partition == null) {
-                run.all(Positions.startFrom(to));
+                run.all(Positions.startFrom(root, to));
             } else if (Positions.isOffset(to)) {
                 run.one(partition, Positions.offset(to));
             } else {
-                run.one(partition, Positions.startFrom(to));
+                run.one(partition, Positions.startFrom(root, to));
             }
         }
         return ExitCodes.OK;
@@ -192,7 +192,7 @@ final class GroupCommand {
                             description = "Point in time, e.g. 2026-01-31T12:00:00Z")
                     String at) {
         try (RaftMqClient client = root.connect()) {
-            root.print(Positions.copied(client.admin().forkGroup(source, target, Positions.time(at))));
+            root.print(Positions.copied(client.admin().forkGroup(source, target, Positions.time(root, at))));
         }
         return ExitCodes.OK;
     }

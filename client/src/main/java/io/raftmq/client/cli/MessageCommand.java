@@ -121,8 +121,8 @@ final class MessageCommand {
                 partition == null ? -1 : partition,
                 key,
                 uniqueId,
-                from == null ? null : Positions.time(from),
-                to == null ? null : Positions.time(to),
+                from == null ? null : Positions.time(root, from),
+                to == null ? null : Positions.time(root, to),
                 filter == null ? Filter.all() : new Filter(filter));
         root.warnOfFilter(query.filter().text());
         try (RaftMqClient client = root.connect();

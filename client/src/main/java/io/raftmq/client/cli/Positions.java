@@ -6,8 +6,10 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
-import java.time.DateTimeException;
+import io.raftmq.client.wire.text.Times;
+import io.raftmq.client.wire.text.ValueException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,21 +23,26 @@ final class Positions {
     private Positions() {}
 
     /** earliest, latest or a time. */
-    static StartFrom startFrom(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "earliest" -> StartFrom.earliest();
-            case "latest" -> StartFrom.latest();
-            default -> StartFrom.time(time(text));
-        };
+    static StartFrom startFrom(RootCommand root, String text) {
+        try {
+            return switch (text.toLowerCase(Locale.ROOT)) {
+                case "earliest" -> StartFrom.earliest();
+                case "latest" -> StartFrom.latest();
+                default -> StartFrom.time(time(root, text));
+            };
+        } catch (ValueException e) {
+            String hint = text.matches("\\d{1,7}") ? " (an offset needs --partition)" : "; or use earliest or latest";
+            throw new IllegalArgumentException(e.getMessage() + hint, e);
+        }
     }
 
-    static Instant time(String text) {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not earliest, latest or a time such as 2026-01-31T12:00:00Z" + hint(text), e);
+    /** A time without a zone is local, and the user is told how it was read. */
+    static Instant time(RootCommand root, String text) {
+        Instant time = Times.parse(text);
+        if (Times.isLocal(text) && (!root.json() || root.terminal().err())) {
+            root.warn("'" + text + "' has no time zone, and is read as " + Times.format(time, ZoneId.systemDefault()));
         }
+        return time;
     }
 
     static boolean isOffset(String text) {
@@ -64,14 +71,5 @@ final class Positions {
                     "topic", topic, "partition", partition, "offset", copy.offset(), "stateAt", stateAt.toString()));
         }
         return Shown.of(table.toString(), rows);
-    }
-
-    private static String hint(String text) {
-        if (text.matches("1\\d{12}")) {
-            return "; as milliseconds since 1970 it is " + Instant.ofEpochMilli(Long.parseLong(text));
-        } else if (text.matches("1\\d{9}")) {
-            return "; as seconds since 1970 it is " + Instant.ofEpochSecond(Long.parseLong(text));
-        }
-        return text.matches("\\d{1,7}") ? " (an offset needs --partition)" : "";
     }
 }

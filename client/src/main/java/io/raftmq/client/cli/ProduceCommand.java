@@ -152,7 +152,7 @@ final class ProduceCommand implements Callable<Integer> {
         String topic = topicOption != null ? topicOption : bodies.remove(0);
         bodies.addAll(bodyOptions);
         checkOptions(!bodies.isEmpty());
-        Instant due = deliverAt == null ? null : Positions.time(deliverAt);
+        Instant due = deliverAt == null ? null : Positions.time(root, deliverAt);
         var unused = message(topic, due, new byte[0]); // refuses invalid options before any input is read
         ProducerOptions options = ProducerOptions.builder()
                 .deliveryTimeout(root.timeout())

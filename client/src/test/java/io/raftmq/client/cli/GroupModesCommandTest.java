@@ -98,6 +98,11 @@ class GroupModesCommandTest {
         assertThat(asked).contains(List.of("forkGroup", "billing", "past", Instant.parse("2026-01-31T12:00:00Z")));
         assertThat(cli.out()).contains("2026-01-31T11:59:00Z");
         assertThat(cli.run("group", "fork", "billing", "past", "--at", "noon")).isEqualTo(ExitCodes.USAGE);
+        assertThat(cli.run("group", "fork", "billing", "recent", "--at", "-1h")).isZero();
+        assertThat(asked.toString()).contains("forkGroup, billing, recent");
+        assertThat(cli.run("group", "fork", "billing", "local", "--at", "2026-01-31 12:00"))
+                .isZero();
+        assertThat(cli.err()).contains("has no time zone, and is read as 2026-01-31T12:00:00");
     }
 
     @Test
