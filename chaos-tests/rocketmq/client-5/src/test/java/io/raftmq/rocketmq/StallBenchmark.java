@@ -21,6 +21,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -40,6 +41,7 @@ class StallBenchmark {
     private static final Duration OBSERVE = Duration.ofSeconds(Integer.getInteger("stall.seconds", 75));
 
     private final Map<String, List<StallMeter>> rows = new LinkedHashMap<>();
+    private final List<MQClientInstance> clients = new ArrayList<>();
     private final Deque<Runnable> shutdowns = new ArrayDeque<>();
 
     @Test
@@ -58,6 +60,7 @@ class StallBenchmark {
         String feed = "feed" + node;
         System.out.println(broker.raftmq("topic", "describe", feed));
         rows.clear();
+        clients.clear();
         try (Loops loops = new Loops()) {
             long started = System.nanoTime();
             for (int pollMs : POLL_INTERVALS) {
@@ -65,7 +68,12 @@ class StallBenchmark {
             }
             List<StallMeter> meters =
                     rows.values().stream().flatMap(List::stream).toList();
-            await("traffic on every key and queue", () -> meters.stream().allMatch(StallMeter::isFlowing));
+            await("traffic on every key and queue", () -> {
+                // A consumer skips its first heartbeat if its client is sending another, and would join 30 s later.
+                clients.forEach(MQClientInstance::sendHeartbeatToAllBrokerWithLock);
+                Thread.sleep(500);
+                return meters.stream().allMatch(StallMeter::isFlowing);
+            });
             meters.forEach(StallMeter::reset);
             long struck = System.nanoTime();
             broker.cluster(fault, Integer.toString(node));
@@ -95,6 +103,7 @@ class StallBenchmark {
         String settings = "pollNameServerInterval=" + pollMs + ", ";
         for (DefaultMQProducer producer : producers.values()) {
             shutdowns.push(producer::shutdown);
+            clients.add(producer.getDefaultMQProducerImpl().getMqClientFactory());
             keepSending(loops, meter(settings + "plain sends"), () -> producer.send(message("sent", "", "plain")));
             // Each queue is listed under both broker names.
             for (int i = 0; i < 2 * QUEUES; i++) {
