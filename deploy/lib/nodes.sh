@@ -38,7 +38,7 @@ node_settings() {
   for ((n = 1; n <= NODES; n++)); do initial+=${initial:+,}$n@$HOST:$(raft_port "$n"):$(client_port "$n"); done
   echo "# Written by deploy/cluster at each start; to add settings: deploy/cluster start --set key=value"
   echo "node.id=$1"
-  echo "data.dir=$DIR/n$1/data"
+  echo "data.dir=${DIR//[#]/\\#}/n$1/data"
   echo "client.port=$(client_port "$1")"
   echo "raft.port=$(raft_port "$1")"
   echo "http.port=$(http_port "$1")"
