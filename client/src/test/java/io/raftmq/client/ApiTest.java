@@ -55,7 +55,7 @@ class ApiTest {
 
     @Test
     void badBootstrapsAreRefused() {
-        for (String bootstrap : new String[] {"", "host", "host:", "host:x", ":1", "host:99999", "a:1,,b:2"}) {
+        for (String bootstrap : new String[] {"", "9711", "host:", "host:x", ":1", "host:99999", "a:1,,b:2"}) {
             assertThatIllegalArgumentException()
                     .as(bootstrap)
                     .isThrownBy(() -> ClientOptions.builder(bootstrap).build());

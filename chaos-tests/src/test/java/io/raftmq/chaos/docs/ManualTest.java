@@ -19,7 +19,8 @@ final class ManualTest {
     private static final int MAX_PAGE_BYTES = 20_000;
 
     /** Names that belong to other software, or that the sources spell differently. */
-    private static final Set<String> FOREIGN = Set.of("prometheus.yml", "SnapshotExecutorImpl", "RMQS");
+    private static final Set<String> FOREIGN =
+            Set.of("prometheus.yml", "SnapshotExecutorImpl", "RMQS", "postSubscriptionWhenPull");
 
     private final List<String> problems = new ArrayList<>();
 
