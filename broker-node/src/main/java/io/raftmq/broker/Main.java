@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
  * node, 70 a fault that a node must not survive.
  */
 @Command(
-        name = "raftmq-broker",
+        name = "raftmq",
         description = "A node of a RaftMQ cluster.",
         mixinStandardHelpOptions = true,
         version = "RaftMQ 0.1.0",

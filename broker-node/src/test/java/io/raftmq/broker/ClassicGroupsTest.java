@@ -93,6 +93,12 @@ class ClassicGroupsTest {
             member.commitOneWay(3);
             assertThat(member.committed()).isEqualTo(3);
             assertThat(admin.listGroups()).contains("billing");
+            for (int node = 1; node <= 3; node++) {
+                assertThat(admin.listClients(node))
+                        .filteredOn(connected -> connected.protocol().equals("rocketmq"))
+                        .extracting(connected -> connected.clientId() + connected.groups())
+                        .isEqualTo(node == 2 ? List.of("a[billing]") : List.of());
+            }
             assertThat(admin.describeGroup("billing").orElseThrow().classic()).isTrue();
             assertThat(admin.groupProgress("billing", TOPIC).get(0).lag()).isEqualTo(2);
             Nodes.await(
