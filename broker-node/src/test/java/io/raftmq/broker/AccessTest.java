@@ -136,6 +136,14 @@ class AccessTest {
                         () -> client.admin().createUser(new User("mallory", true, User.Grants.NONE), PASSWORD));
 
                 assertThat(receiveOne(client, "billing-eu", "orders")).isEqualTo("an order");
+                refused(
+                        FailureCode.FORBIDDEN,
+                        "LIST_CLIENTS",
+                        () -> client.admin().listClients(1));
+                refused(
+                        FailureCode.FORBIDDEN,
+                        "DESCRIBE_PARTITION",
+                        () -> client.admin().usage(List.of("orders")));
                 refused(FailureCode.FORBIDDEN, "--group shipping", () -> receiveOne(client, "shipping", "orders"));
                 refused(FailureCode.FORBIDDEN, "invoices", () -> receiveOne(client, "billing-eu", "invoices"));
                 try (PullConsumer reader = client.pullConsumer(PullConsumerOptions.defaults())) {

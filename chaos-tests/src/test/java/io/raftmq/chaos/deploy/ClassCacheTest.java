@@ -81,7 +81,8 @@ class ClassCacheTest {
 
     @Test
     void aDirectoryThatCannotBeCreatedIsIgnored() throws Exception {
-        environment.put("RAFTMQ_CLASS_CACHE", home.resolve("lib/client.jar/cache").toString());
+        environment.put(
+                "RAFTMQ_CLASS_CACHE", home.resolve("lib/client.jar/cache").toString());
         assertThat(run("topic", "list")).doesNotContain(ARCHIVE).hasLineCount(1).endsWith("RaftMqCli topic list\n");
     }
 
