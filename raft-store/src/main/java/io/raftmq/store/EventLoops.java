@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
@@ -62,6 +63,13 @@ public final class EventLoops implements AutoCloseable {
     /** Returns the next loop in round-robin order, for a connection or a Raft group. */
     public EventLoop next() {
         return loops.next();
+    }
+
+    /** Every event loop. */
+    public List<EventLoop> all() {
+        return StreamSupport.stream(loops.spliterator(), false)
+                .map(EventLoop.class::cast)
+                .toList();
     }
 
     /** Returns a server bootstrap that spreads connections over the loops. */

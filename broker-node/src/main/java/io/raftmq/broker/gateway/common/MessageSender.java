@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
+import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -13,19 +14,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the messages of all gateway clients of this node. A message leaves at once if its partition has no batch in flight;
+ * Stores the messages of all gateway clients of this node. A message leaves at once if its event loop has no batch in flight;
  * otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
  * stored once. Queued sends are bounded by the request memory that their callers hold. Thread-safe.
  */
 public final class MessageSender {
-    private static final int SHARDS = 8;
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
 
     private final List<SendQueues> shards = new ArrayList<>();
 
     public MessageSender(GatewayServices node) {
-        for (int i = 0; i < SHARDS; i++) {
-            shards.add(new SendQueues(node, node.loops().next()));
+        for (EventLoop loop : node.loops().all()) {
+            shards.add(new SendQueues(node, loop));
         }
     }
 
@@ -37,7 +37,7 @@ public final class MessageSender {
         } catch (CallFailedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return shards.get(Math.floorMod(send.topic().uid() + send.partition(), SHARDS))
+        return shards.get(Math.floorMod(send.topic().uid() + send.partition(), shards.size()))
                 .add(send, bytes);
     }
 

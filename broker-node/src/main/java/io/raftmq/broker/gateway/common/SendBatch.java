@@ -18,6 +18,8 @@ import java.util.Objects;
 /** Sends to one partition that can share a record batch: the same kind, transaction terms, user and quota. */
 final class SendBatch {
     private static final int MAX_BYTES = 512 << 10;
+    private static final int ENOUGH_SENDS = 16;
+    private static final int ENOUGH_BYTES = 16 << 10;
     private static final int MAX_MESSAGES = 2_048;
     /** Bodies this large are the ones that RocketMQ's producers compress. */
     private static final int COMPRESS_FROM = 4 << 10;
@@ -38,6 +40,11 @@ final class SendBatch {
             batch.messages += next.send().messages().size();
         } while (!queue.isEmpty() && batch.fits(queue.element(), byClient));
         return batch;
+    }
+
+    /** Whether waiting for more messages would save little. */
+    static boolean isWorthSendingNow(ArrayDeque<PendingSend> queue) {
+        return queue.size() >= ENOUGH_SENDS || queue.element().bytes() >= ENOUGH_BYTES;
     }
 
     Send first() {

@@ -40,6 +40,7 @@ final class SendQueues {
 
     private final GatewayServices node;
     private final EventLoop loop;
+    private final SendTurns turns;
     /** A partition is present while it has a batch in flight, or one is about to leave. */
     private final Map<GroupId, ArrayDeque<PendingSend>> waiting = new HashMap<>();
 
@@ -55,6 +56,7 @@ final class SendQueues {
     SendQueues(GatewayServices node, EventLoop loop) {
         this.node = node;
         this.loop = loop;
+        this.turns = new SendTurns(loop);
     }
 
     /** From any thread. */
@@ -78,10 +80,16 @@ final class SendQueues {
         ArrayDeque<PendingSend> queue = Objects.requireNonNull(waiting.get(partition));
         if (queue.isEmpty()) {
             waiting.remove(partition);
-            return;
+        } else if (SendBatch.isWorthSendingNow(queue)) {
+            var unused = sendBatch(partition, queue);
+        } else {
+            turns.take(() -> sendBatch(partition, queue));
         }
+    }
+
+    private CompletableFuture<?> sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
-        var unused = store(partition, batch).whenComplete((response, thrown) -> {
+        return store(partition, batch).whenComplete((response, thrown) -> {
             loop.execute(() -> sendNext(partition));
             if (thrown == null) {
                 batch.complete(response.header());
