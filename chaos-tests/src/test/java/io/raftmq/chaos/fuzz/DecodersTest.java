@@ -3,6 +3,7 @@ package io.raftmq.chaos.fuzz;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every decoder takes whatever comes, or refuses it with the one exception it is to refuse with. {@code -Dfuzz.inputs=N} tries
  * N inputs for each, {@code -Dfuzz.seed=S} others; {@code mvn -Pfuzz} lets Jazzer look for them by coverage.
  */
+@Tag("cluster")
 final class DecodersTest {
     private static final long SEED = Long.getLong("fuzz.seed", 1);
 

@@ -34,10 +34,12 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("cluster")
 class PushConsumerTest {
     private final FakeCluster cluster = new FakeCluster(2);
     private final RaftMqClient client = RaftMqClient.connect(ClientOptions.builder(cluster.bootstrap())

@@ -40,11 +40,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Push consumers that read by offset, as members of broadcast groups; who owns what is the broker's tests' to show. */
 @Timeout(60)
+@Tag("cluster")
 class StreamPushTest {
     private final FakeCluster cluster = new FakeCluster(2);
     private final RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
