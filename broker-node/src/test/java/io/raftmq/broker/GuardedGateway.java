@@ -84,6 +84,12 @@ final class GuardedGateway implements AutoCloseable {
             var response = probe.ask(requests.of(code));
             assertThat(response.code()).as(response.remark()).isZero();
         }
+        // A heartbeat registers its group in the background.
+        Nodes.await(
+                "the group is registered",
+                () -> image().group(group)
+                        .filter(known -> known.subscriptions().containsKey(topic))
+                        .isPresent());
         return requests;
     }
 
