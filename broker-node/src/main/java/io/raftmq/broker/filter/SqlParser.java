@@ -328,7 +328,7 @@ final class SqlParser {
     private BadFilterException unexpected(String expected) {
         String hint = "";
         if (token.kind() == Kind.NAME && token.text().equalsIgnoreCase("LIKE")) {
-            hint = "; in place of LIKE write CONTAINS, STARTSWITH or ENDSWITH";
+            hint = "; instead of LIKE use CONTAINS, STARTSWITH or ENDSWITH";
         } else if (token.isSign("-") || token.isSign("+")) {
             hint = "; there is no arithmetic, and " + SqlLexer.QUOTE_NAMES;
         }

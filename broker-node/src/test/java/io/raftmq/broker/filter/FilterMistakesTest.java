@@ -40,7 +40,7 @@ class FilterMistakesTest {
             sql: 3d = 'x' ; double quotes
             sql: in = 'x' ; double quotes
             sql: a like '%x%' ; CONTAINS
-            sql: a NOT LIKE '%x%' ; in place of LIKE
+            sql: a NOT LIKE '%x%' ; instead of LIKE
             sql: region = "eu" ; single quotes
             sql: "eu" <> region ; single quotes
             sql: a = NULL ; IS NULL

@@ -22,7 +22,7 @@ final class MetadataGroupHandler implements ApiHandler {
         submit(call, call.header(api.request()));
     }
 
-    /** Answers the call with the result of this request, in place of the call's own. */
+    /** Answers the call with the result of this request, instead of the call's own. */
     void submit(Call call, Message request) {
         CompletableFuture<Message> result =
                 call.caller().isFromNode() ? gateway.callHere(api, request) : gateway.call(api, request);

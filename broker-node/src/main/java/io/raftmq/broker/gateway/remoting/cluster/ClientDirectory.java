@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientDirectory {
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** In place of a node id: the client has lost its node and has not appeared at another yet. */
+    /** Used instead of a node id: the client has lost its node and has not appeared at another yet. */
     private static final int NO_NODE = -1;
 
     private final int nodeId;

@@ -4,7 +4,7 @@ import java.util.function.Predicate;
 
 /**
  * Whose timers and transactions a request may see and decide. A held message is owned by the user who sent it; one without
- * an owner is open to everybody who may send to the topic.
+ * an owner is open to every user with the send grant for the topic.
  *
  * @param user who makes the request; {@link #NO_OWNER} if that restricts nothing
  * @param groups the groups that the user may act as
