@@ -43,6 +43,12 @@
     <jackson.version>2.22.3</jackson.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-25</zstd.version>
+    <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jte.version>3.2.5</jte.version>
+    <htmx.version>2.0.10</htmx.version>
+    <uplot.version>1.6.30</uplot.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <jna.version>5.14.0</jna.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -217,6 +223,42 @@
         <version>${zstd.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-stub</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <!-- JRaft asks for 27, which is too old for gRPC. -->
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.50.0</version>
+      </dependency>
+      <dependency>
+        <groupId>gg.jte</groupId>
+        <artifactId>jte-runtime</artifactId>
+        <version>${jte.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>htmx.org</artifactId>
+        <version>${htmx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -382,7 +424,7 @@
                     <compilerArgs combine.self="override">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                      <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto,io.raftmq.broker.gateway.grpc.proto,io.raftmq.broker.console.templates -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
                     </compilerArgs>
                     <annotationProcessorPaths combine.children="append">
                       <path>
