@@ -40,6 +40,8 @@ import io.raftmq.broker.routing.RoutedApi;
 import io.raftmq.broker.runtime.PartitionLoops;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.runtime.RuntimeServices;
+import io.raftmq.broker.stats.Stats;
+import io.raftmq.broker.stats.StatsSources;
 import io.raftmq.broker.traffic.TrafficSampler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.GatewayRequest;
@@ -177,6 +179,9 @@ final class NodeAssembly {
             network.addresses().update(image);
         });
         Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
+        Stats stats = closing.add(new Stats(
+                new StatsSources(config, meta::image, store, partitions, quarantine, disk, counters, network.links())));
+        stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(
                 agent,
                 new NodeServices(
@@ -203,6 +208,7 @@ final class NodeAssembly {
                         quotas,
                         network.access(),
                         disk,
+                        stats,
                         agent::epoch,
                         () -> startedGateway));
     }
@@ -264,13 +270,19 @@ final class NodeAssembly {
                         new ForwardHandler(dispatcher, access),
                         ApiKey.GATEWAY,
                         peers::handle,
+                        ApiKey.NODE_STATS,
+                        hosting.view().stats()::handle,
                         ApiKey.LIST_CLIENTS,
                         new ListClientsHandler(
                                 hosting.services(),
                                 List.of(network.server()::clients, rocketMq == null ? List::of : rocketMq::clients)))));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.add(Handover.of(config, store, partitions), Handover::handOver);
+        hosting.view().stats().start();
         if (rocketMq != null) {
+            hosting.view()
+                    .stats()
+                    .countConnections("rocketmq", rocketMq.counters().connections()::get);
             TrafficSampler traffic =
                     new TrafficSampler(partitions, hosting.view().disk()::usedPercent);
             traffic.start(storage.timer());

@@ -35,6 +35,11 @@ public interface GroupListener {
     /** The leader that the group followed is lost, and no other is known yet. */
     default void onLeaderLost() {}
 
+    /** As {@link #onLeaderLost}, when the leader has asked this replica to take over. */
+    default void onAskedToLead() {
+        onLeaderLost();
+    }
+
     /** The membership that is now committed. */
     void onMembership(Membership membership);
 

@@ -10,6 +10,7 @@ import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.stats.Stats;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
@@ -36,6 +37,7 @@ public record NodeView(
         Quotas quotas,
         Access access,
         DiskWatch disk,
+        Stats stats,
         LongSupplier epoch,
         Supplier<Optional<RemotingGateway>> rocketMq) {
 

@@ -1,7 +1,12 @@
 package io.raftmq.broker.metrics;
 
 import io.raftmq.store.Durations;
+import io.raftmq.store.GroupId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 
 /** What the node's partitions have done since the start; hot paths count here and never log. */
 public final class BrokerCounters {
@@ -22,6 +27,28 @@ public final class BrokerCounters {
     private final LongAdder repeatedMessages = new LongAdder();
 
     private final TimerCounters timers = new TimerCounters();
+
+    private final Elections elections = new Elections();
+    private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
+
+    public Elections elections() {
+        return elections;
+    }
+
+    /** A partition's counters; they are kept until its topic is deleted. */
+    public PartitionCounters partition(GroupId id) {
+        return partitions.computeIfAbsent(id, absent -> new PartitionCounters());
+    }
+
+    /** The counters of the partitions that this node has led. */
+    public Map<GroupId, PartitionCounters> partitions() {
+        return Collections.unmodifiableMap(partitions);
+    }
+
+    /** @param deleted tests a topic's uid */
+    public void forgetTopics(LongPredicate deleted) {
+        partitions.keySet().removeIf(id -> deleted.test(id.topicUid()));
+    }
 
     /** What timers have done. */
     public TimerCounters timers() {

@@ -91,6 +91,7 @@ final class ApiRules {
                 ApiKey.REMOVE_NODE,
                 ApiKey.SCRUB,
                 ApiKey.LIST_CLIENTS,
+                ApiKey.NODE_STATS,
                 ApiKey.DESCRIBE_PARTITION,
                 ApiKey.DELETE_OFFSETS,
                 ApiKey.TRANSFER_LEADER,

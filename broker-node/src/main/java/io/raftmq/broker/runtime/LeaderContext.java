@@ -6,6 +6,7 @@ import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.metrics.FilterCounters;
+import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.metrics.TimerCounters;
 import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.PartitionMachine;
@@ -61,6 +62,7 @@ public final class LeaderContext {
     private final Inflow inflow;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
     private final long leadsSinceNanos;
+    private final PartitionCounters counted;
 
     LeaderContext(
             RaftGroup group,
@@ -80,6 +82,7 @@ public final class LeaderContext {
         this.notLeader = notLeader;
         this.whileLeading = whileLeading;
         this.leadsSinceNanos = services.monotonicNanos().getAsLong();
+        this.counted = services.counters().partition(group.id());
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.carryForward =
                 new CarryForward(services.reader(), services.counters().timers(), whileLeading);
@@ -88,6 +91,11 @@ public final class LeaderContext {
     /** The partition's applied state. */
     public PartitionMachine machine() {
         return machine;
+    }
+
+    /** The partition's traffic counters; usable on any thread. */
+    public PartitionCounters counted() {
+        return counted;
     }
 
     /** Decides. */

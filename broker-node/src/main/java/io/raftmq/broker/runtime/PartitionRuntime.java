@@ -7,6 +7,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ElectionCause;
 import io.raftmq.meta.model.LeaderHeard;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.GroupId;
@@ -49,6 +50,7 @@ public final class PartitionRuntime implements GroupListener {
     private final Mailbox mailbox;
     private final Admission admission;
     private final CommitGate gate;
+    private final ElectionWatch elections;
 
     private volatile @Nullable RaftGroup group;
     /** Raft index at which no message was with a consumer or a dead letter: until the next entry, nothing can be overdue. */
@@ -62,6 +64,7 @@ public final class PartitionRuntime implements GroupListener {
         this.id = id;
         this.events = events;
         counters = services.counters();
+        elections = new ElectionWatch(id, counters.elections(), services.monotonicNanos());
         loops = services.loops();
         notLeader = new NotLeaderAnswers(services.endpoints());
         replica = new PartitionReplica(id, services, events, status, notLeader);
@@ -282,21 +285,31 @@ public final class PartitionRuntime implements GroupListener {
 
     @Override
     public void onLeaderStart(long term) {
+        elections.leads(term);
         mailbox.submit(() -> replica.lead(term));
     }
 
     @Override
     public void onLeaderStop() {
+        elections.leaderless(ElectionCause.ELECTION_LEADER_LOST);
         mailbox.submit(replica::stopLeading);
     }
 
     @Override
     public void onFollow(PeerAddress leader, long term) {
+        elections.follows(leader);
         notLeader.leaderIs(leader, term);
     }
 
     @Override
     public void onLeaderLost() {
+        elections.leaderless(ElectionCause.ELECTION_LEADER_LOST);
+        notLeader.nobodyLeads();
+    }
+
+    @Override
+    public void onAskedToLead() {
+        elections.leaderless(ElectionCause.ELECTION_TRANSFER);
         notLeader.nobodyLeads();
     }
 

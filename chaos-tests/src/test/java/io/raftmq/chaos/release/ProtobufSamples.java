@@ -21,6 +21,7 @@ import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqRetry;
 import io.raftmq.client.wire.proto.RaftmqScrub;
+import io.raftmq.client.wire.proto.RaftmqStats;
 import io.raftmq.client.wire.proto.RaftmqStory;
 import io.raftmq.client.wire.proto.RaftmqTx;
 import io.raftmq.client.wire.proto.RaftmqUsage;
@@ -59,6 +60,7 @@ final class ProtobufSamples {
                         RaftmqScrub.getDescriptor(),
                         RaftmqForward.getDescriptor(),
                         RaftmqGateway.getDescriptor(),
+                        RaftmqStats.getDescriptor(),
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqUsage.getDescriptor(),

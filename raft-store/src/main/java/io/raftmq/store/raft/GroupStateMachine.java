@@ -112,7 +112,10 @@ final class GroupStateMachine extends StateMachineAdapter {
     @Override
     public void onStopFollowing(LeaderChangeContext change) {
         leadership.follows(null);
-        delivery.add(0, listener::onLeaderLost);
+        // Only a TimeoutNow request makes a replica start an election while it has a leader. JRaft's status code is
+        // that of a timeout.
+        boolean asked = String.valueOf(change.getStatus()).contains("as it begins to request_vote");
+        delivery.add(0, asked ? listener::onAskedToLead : listener::onLeaderLost);
     }
 
     @Override

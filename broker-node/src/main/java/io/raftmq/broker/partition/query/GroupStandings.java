@@ -5,6 +5,8 @@ import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LaneCounts;
+import io.raftmq.broker.partition.model.group.OutstandingTable;
+import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.SharedProgress;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.Comparator;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Where each consumer group stands in a partition. Only reads the state. */
 public final class GroupStandings {
+    /** Counting takes time on the partition's loop; further due retries count as still in backoff. */
+    private static final int MAX_DUE_COUNTED = 10_000;
+
     private final PartitionState state;
 
     public GroupStandings(PartitionState state) {
@@ -85,6 +90,34 @@ public final class GroupStandings {
             }
         }
         return lags;
+    }
+
+    /** What a group has not consumed; null if it has no state here. */
+    public @Nullable GroupBacklog backlog(String name, long nowMs) {
+        ConsumerGroup group = find(name);
+        if (group == null) {
+            return null;
+        }
+        long next = next(group);
+        OutstandingTable table = group.outstanding();
+        LaneCounts lanes = group.lanes().counts();
+        long waiting = table.messages() - table.leasedMessages() - lanes.parked();
+        long due = waiting == 0
+                ? 0
+                : table.due(nowMs, MAX_DUE_COUNTED).stream()
+                        .mapToLong(Run::count)
+                        .sum();
+        long oldest = table.messages() == 0
+                ? next
+                : Math.min(next, table.first(1).get(0).first());
+        return new GroupBacklog(
+                next,
+                next < 0 ? 0 : lag(group, next),
+                table.leasedMessages(),
+                Math.max(0, waiting - due),
+                lanes,
+                group.deadLetters().held(),
+                DeadLetterNames.isReader(name) ? -1 : oldest);
     }
 
     /** Of who reads dead letters it may be too much: some left the queue, and what is done with stays in it. */

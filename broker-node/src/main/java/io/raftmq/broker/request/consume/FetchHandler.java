@@ -158,6 +158,7 @@ final class FetchHandler implements ApiHandler {
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
             flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
+            leader.counted().delivered(group, cut.messages(), cut.bytes());
             leader.answerWithBatches(
                     call,
                     FetchResponse.newBuilder()

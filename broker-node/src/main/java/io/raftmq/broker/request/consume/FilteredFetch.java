@@ -187,6 +187,7 @@ final class FilteredFetch implements Poll {
             leader.filtered().add(group, request.getOffset(), header.getNextOffset(), from -> countPassing(sent, from));
         }
         flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
+        leader.counted().delivered(group, cut.messages(), cut.bytes());
         leader.answerWithBatches(call, header.build(), sent);
     }
 

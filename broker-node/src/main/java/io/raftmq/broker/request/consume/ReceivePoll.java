@@ -207,6 +207,7 @@ final class ReceivePoll implements Poll {
                 call,
                 payload -> {
                     flow.received(call, request.getTopicUid(), reader, messages, payload.length());
+                    leader.counted().delivered(request.getGroup(), messages, payload.length());
                     return header.addAllBatches(BatchRefs.of(portions, payload)).build();
                 },
                 portions,

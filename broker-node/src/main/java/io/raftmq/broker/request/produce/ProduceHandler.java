@@ -3,6 +3,7 @@ package io.raftmq.broker.request.produce;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
@@ -85,7 +86,7 @@ final class ProduceHandler implements ApiHandler {
                 return;
             }
             leader.settle(call, decision, produced -> {
-                count(produced, count, bytes);
+                count(leader.counted(), produced, count, bytes);
                 counters.sends().add(monotonicNanos.getAsLong() - arrived);
                 if (request.hasTransaction() && !produced.duplicate()) {
                     counters.transactions().begun(count);
@@ -95,11 +96,12 @@ final class ProduceHandler implements ApiHandler {
         });
     }
 
-    private void count(Produced produced, int count, int bytes) {
+    private void count(PartitionCounters partition, Produced produced, int count, int bytes) {
         if (!produced.duplicate()) {
             int repeated = (int)
                     produced.keyed().stream().filter(Produced.Stored::repeated).count();
             counters.stored(count - repeated, bytes);
+            partition.stored(count - repeated, bytes);
             counters.repeated(repeated);
         } else {
             counters.repeated(produced.keyed().size());

@@ -35,6 +35,7 @@ public final class OutstandingTable {
     private final SpilledTable spilled;
     private final Lanes lanes;
     private int messages;
+    private int leasedMessages;
 
     OutstandingTable(SpilledTable spilled) {
         this.spilled = spilled;
@@ -67,6 +68,10 @@ public final class OutstandingTable {
 
     public int residentMessages() {
         return messages;
+    }
+
+    public int leasedMessages() {
+        return leasedMessages;
     }
 
     public int leasedRuns() {
@@ -267,6 +272,7 @@ public final class OutstandingTable {
         byOffset.put(run.first(), run);
         if (run.leased()) {
             leased.add(run);
+            leasedMessages += run.count();
         } else if (!run.isParked()) {
             waiting.add(run);
         }
@@ -278,6 +284,7 @@ public final class OutstandingTable {
         byOffset.remove(run.first());
         waiting.remove(run);
         leased.remove(run);
+        leasedMessages -= run.leased() ? run.count() : 0;
         messages -= run.count();
         lanes.removed(run);
     }

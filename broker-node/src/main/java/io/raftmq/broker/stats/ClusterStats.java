@@ -1,0 +1,157 @@
+package io.raftmq.broker.stats;
+
+import io.raftmq.client.wire.proto.ElectionReport;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** An immutable snapshot of the whole cluster. It lists everything in the metadata, and says what no node reported. */
+public final class ClusterStats {
+    private final long timeMs;
+    private final MetadataImage image;
+    private final List<NodeStats> nodes;
+    private final SortedMap<String, TopicStats> topics;
+    private final SortedMap<String, GroupStats> groups;
+    private final List<PartitionStats> missingPartitions;
+    private final Rates rates;
+    private final Backlog backlog;
+
+    /**
+     * An election.
+     *
+     * @param winner a node id
+     */
+    public record Election(String topic, int winner, ElectionReport report) {}
+
+    ClusterStats(
+            long timeMs,
+            MetadataImage image,
+            List<NodeStats> nodes,
+            SortedMap<String, TopicStats> topics,
+            SortedMap<String, GroupStats> groups) {
+        this.timeMs = timeMs;
+        this.image = image;
+        this.nodes = nodes;
+        this.topics = topics;
+        this.groups = groups;
+        missingPartitions = partitions().filter(PartitionStats::isMissing).toList();
+        rates = nodes.stream().map(NodeStats::rates).reduce(Rates.NONE, Rates::plus);
+        backlog = groups.values().stream().map(GroupStats::backlog).reduce(Backlog.NONE, Backlog::plus);
+    }
+
+    public long timeMs() {
+        return timeMs;
+    }
+
+    /** The metadata that it was built from. */
+    public MetadataImage image() {
+        return image;
+    }
+
+    /** All nodes by id, including the missing ones. */
+    public List<NodeStats> nodes() {
+        return nodes;
+    }
+
+    public Optional<NodeStats> node(int id) {
+        return nodes.stream().filter(node -> node.id() == id).findFirst();
+    }
+
+    /** By name. */
+    public List<TopicStats> topics() {
+        return List.copyOf(topics.values());
+    }
+
+    public Optional<TopicStats> topic(String name) {
+        return Optional.ofNullable(topics.get(name));
+    }
+
+    /** By name. */
+    public List<GroupStats> groups() {
+        return List.copyOf(groups.values());
+    }
+
+    public Optional<GroupStats> group(String name) {
+        return Optional.ofNullable(groups.get(name));
+    }
+
+    /** By topic name and number. */
+    public Stream<PartitionStats> partitions() {
+        return topics.values().stream().flatMap(topic -> topic.partitions().stream());
+    }
+
+    public List<NodeStats> missingNodes() {
+        return nodes.stream().filter(NodeStats::isMissing).toList();
+    }
+
+    public List<PartitionStats> missingPartitions() {
+        return missingPartitions;
+    }
+
+    /** Whether every partition was reported, so that sums are right. A node that leads nothing may still be missing. */
+    public boolean isComplete() {
+        return missingPartitions.isEmpty();
+    }
+
+    public Rates rates() {
+        return rates;
+    }
+
+    /** Of all groups together. */
+    public Backlog backlog() {
+        return backlog;
+    }
+
+    /** The last elections that the reporting nodes won, newest first. */
+    public List<Election> elections() {
+        List<Election> all = new ArrayList<>();
+        for (NodeStats node : nodes) {
+            for (ElectionReport each : node.report().getElectionsList()) {
+                image.topic(each.getTopicUid())
+                        .ifPresent(topic -> all.add(new Election(topic.name(), node.id(), each)));
+            }
+        }
+        all.sort(Comparator.comparingLong(each -> -each.report().getTimeMs()));
+        return all;
+    }
+
+    /**
+     * A group's lag on a topic. The group need not exist or subscribe to it: then every retained message counts. Empty if there is
+     * no such topic.
+     */
+    public Optional<SubscriptionStats> lag(String group, String topic) {
+        Optional<SubscriptionStats> known = group(group).stream()
+                .flatMap(found -> found.topics().stream())
+                .filter(each -> each.topic().equals(topic))
+                .findFirst();
+        return known.or(() -> topic(topic)
+                .map(found -> new SubscriptionStats(
+                        group,
+                        topic,
+                        false,
+                        found.isComplete(),
+                        Backlog.unread(found.messages(), found.oldestStoreTimeMs(), timeMs),
+                        Rates.NONE)));
+    }
+
+    /** A group's progress in each partition of a topic, except the missing ones. */
+    public List<GroupProgress> progress(String group, String topic) {
+        boolean counted =
+                lag(group, topic).filter(each -> each.backlog().lag() > 0).isPresent();
+        return topic(topic).stream()
+                .flatMap(found -> found.partitions().stream())
+                .filter(partition -> !partition.isMissing())
+                .map(partition -> partition
+                        .groups()
+                        .getOrDefault(
+                                group,
+                                counted
+                                        ? partition.fromEarliest(timeMs)
+                                        : new GroupProgress(partition.partition(), -1, Backlog.NONE, Rates.NONE)))
+                .toList();
+    }
+}

@@ -1,0 +1,19 @@
+package io.raftmq.broker.stats;
+
+import io.raftmq.meta.model.ConsumerGroup;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One consumer group in a snapshot.
+ *
+ * @param registration its mode and subscriptions; empty for pull consumers, which only commit offsets
+ * @param complete false if a partition that it consumes, or may consume, is missing
+ */
+public record GroupStats(
+        String name,
+        Optional<ConsumerGroup> registration,
+        List<SubscriptionStats> topics,
+        boolean complete,
+        Backlog backlog,
+        Rates rates) {}

@@ -1,0 +1,22 @@
+package io.raftmq.broker.stats;
+
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.host.DiskWatch;
+import io.raftmq.broker.host.Quarantine;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.store.raft.RaftStore;
+import java.util.function.Supplier;
+
+/** The parts of a node that statistics are read from. */
+public record StatsSources(
+        BrokerConfig config,
+        Supplier<MetadataImage> image,
+        RaftStore store,
+        Partitions partitions,
+        Quarantine quarantine,
+        DiskWatch disk,
+        BrokerCounters counters,
+        PeerLinks links) {}
