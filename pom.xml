@@ -77,6 +77,8 @@
     <test.jvm.jit>-XX:TieredStopAtLevel=1</test.jvm.jit>
     <!-- Set by JaCoCo in the profile "coverage". -->
     <jacoco.args />
+    <!-- Set by the profile "prebuilt". -->
+    <prebuilt>false</prebuilt>
 
     <!-- The JUnit tags that Surefire runs. The default is the first tier; see CONTRIBUTING.md. -->
     <test.tags>!cluster</test.tags>
@@ -631,6 +633,7 @@
       <!-- Runs tests on the classes of the previous build, without compiling or checking the sources again. -->
       <id>prebuilt</id>
       <properties>
+        <prebuilt>true</prebuilt>
         <protoc.skip>true</protoc.skip>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>

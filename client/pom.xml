@@ -77,6 +77,37 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Records the version and the commit for io.raftmq.client.wire.Build. Without Git or a history the commit is empty;
+             naming the Git directory keeps Git from finding the history of an enclosing project. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${prebuilt}</skip>
+              <target>
+                <exec executable="git" outputproperty="git.commit" errorproperty="git.error" failifexecutionfails="false">
+                  <arg value="--git-dir=${project.basedir}/../.git" />
+                  <arg line="rev-parse --verify --short=12 HEAD" />
+                </exec>
+                <property name="git.commit" value="" />
+                <echo file="${project.build.directory}/build.properties" message="version=${project.version}${line.separator}commit=${git.commit}${line.separator}" />
+                <copy todir="${project.build.outputDirectory}/io/raftmq/client/wire" overwrite="true">
+                  <fileset dir="${project.build.directory}" includes="build.properties">
+                    <different targetdir="${project.build.outputDirectory}/io/raftmq/client/wire" />
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Makes what runs the benchmarks among the tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.text.Arguments;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "raftmq",
         description = "A node of a RaftMQ cluster.",
         mixinStandardHelpOptions = true,
-        version = "RaftMQ 0.1.0",
+        versionProvider = Main.Version.class,
         subcommands = {ServerCommand.class, StandaloneCommand.class})
 public final class Main implements Runnable {
     @Spec
@@ -45,5 +46,12 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "specify a command: server or standalone");
+    }
+
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"raftmq " + Build.CURRENT.fullVersion()};
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.config.Setting;
+import io.raftmq.client.wire.Build;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Set;
@@ -35,7 +36,12 @@ final class NodeProcess {
         BrokerConfig config = loaded.config();
         LogLines.configure(loaded);
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
-        log.info("node {}: starting on Java {} with {}", config.nodeId(), Runtime.version(), settings(loaded));
+        log.info(
+                "node {}: RaftMQ {} is starting on Java {} with {}",
+                config.nodeId(),
+                Build.CURRENT.fullVersion(),
+                Runtime.version(),
+                settings(loaded));
         loaded.warnings().forEach(warning -> log.warn("node {}: {}", config.nodeId(), warning));
         CountDownLatch stop = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(STOPPED);

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
         name = "server",
         description = "Runs a node until it is stopped.",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         footer = {"", "Example: server --config /etc/raftmq/node.properties --check-config"})
 @SuppressWarnings("NullAway.Init") // the fields are set by picocli before call()
 final class ServerCommand implements Callable<Integer> {

@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
         name = "standalone",
         description = "Runs a single-node cluster for development and evaluation.",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         footer = {"", "Every setting can be set by an environment variable; see docs/reference/configuration.md."})
 @SuppressWarnings("NullAway.Init") // the fields are set by picocli before call()
 final class StandaloneCommand implements Callable<Integer> {

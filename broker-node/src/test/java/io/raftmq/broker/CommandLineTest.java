@@ -11,6 +11,7 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.RaftMqCli;
+import io.raftmq.client.wire.Build;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,17 @@ class CommandLineTest {
         int code = RaftMqCli.run(out, out, ("-b " + address() + " " + words).split(" "));
         assertThat(code).as(out.toString(UTF_8)).isEqualTo(exit);
         return out.toString(UTF_8);
+    }
+
+    @Test
+    void theToolAndEachNodeShowTheirVersion() {
+        String version = Build.CURRENT.fullVersion();
+        assertThat(client.admin().nodeVersions()).isEqualTo(Map.of(1, version));
+        assertThat(cli(0, "cluster describe")).containsSubsequence("VERSION", version);
+        assertThat(cli(0, "cluster describe --json")).contains("\"version\":\"" + version + "\"");
+        for (String words : new String[] {"version", "--version", "topic list -V"}) {
+            assertThat(cli(0, words).strip()).isEqualTo("raftmq " + version);
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.raftmq.client.Message;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.User;
 import io.raftmq.client.cli.RaftMqCli;
+import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.scram.ClusterKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ class NodeLogTest {
         }
         assertThat(Files.readString(log))
                 .containsSubsequence(
-                        "starting on Java",
+                        "RaftMQ " + Build.CURRENT.fullVersion() + " is starting on Java",
                         "data.dir=" + dir.resolve("data"),
                         "log.segment.bytes=16MiB",
                         "log.segment.bytes: is also set on line 6",

@@ -42,6 +42,14 @@ public interface Admin {
     /** Returns the nodes, their state and the leader of the metadata group. */
     ClusterDescription describeCluster();
 
+    /**
+     * Asks every live node for its version, and returns the versions by node id. A node is left out if it does not
+     * respond within three seconds, or if its release predates this call.
+     */
+    default Map<Integer, String> nodeVersions() {
+        throw new UnsupportedOperationException("nodeVersions");
+    }
+
     /** Applies the non-null components of {@code change} and returns the resulting settings. */
     ClusterSettings alterCluster(ClusterSettings change);
 

@@ -145,6 +145,7 @@ final class NodeMetrics implements AutoCloseable {
                 n -> n.counters().heldBackSeconds());
         DirectReadMetrics.register(registry, node);
         ScrubMetrics.register(registry, node.store().scrubber());
+        BuildMetrics.register(registry);
         MachineMetrics.register(registry, node);
         StateCheckMetrics.register(registry, node);
         ClaimMetrics.register(registry, node.counters().claims());

@@ -52,6 +52,7 @@ public final class ClusterAdmin implements Admin {
     private final MetadataCalls metadata;
     private final TopicCalls topics;
     private final NodeCalls nodes;
+    private final VersionCalls versions;
     private final ScrubCalls scrubs;
     private final GroupCalls groups;
     private final OffsetResets resets;
@@ -68,6 +69,7 @@ public final class ClusterAdmin implements Admin {
         this.metadata = new MetadataCalls(cluster, patience);
         this.topics = new TopicCalls(metadata);
         this.nodes = new NodeCalls(metadata);
+        this.versions = new VersionCalls(cluster, metadata);
         this.scrubs = new ScrubCalls(metadata);
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
         this.resets = new OffsetResets(topics, groups, leaders, patience);
@@ -108,6 +110,11 @@ public final class ClusterAdmin implements Admin {
     @Override
     public ClusterDescription describeCluster() {
         return nodes.describe();
+    }
+
+    @Override
+    public Map<Integer, String> nodeVersions() {
+        return versions.byNode();
     }
 
     @Override

@@ -23,11 +23,11 @@ final class ClusterCommand {
         this.root = root;
     }
 
-    @Command(description = "Shows the nodes, their state, and the metadata leader.")
+    @Command(description = "Shows the nodes, their state and version, and the metadata leader.")
     int describe() {
         try (RaftMqClient client = root.connect()) {
             Admin admin = client.admin();
-            root.print(Descriptions.cluster(admin.describeCluster(), topics(admin)));
+            root.print(Descriptions.cluster(admin.describeCluster(), admin.nodeVersions(), topics(admin)));
         }
         return ExitCodes.OK;
     }

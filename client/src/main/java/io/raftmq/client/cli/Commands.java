@@ -35,6 +35,7 @@ final class Commands {
         BY_NAME.put("leader", LeaderCommand.class);
         BY_NAME.put("profile", ProfileCommand.class);
         BY_NAME.put("completion", CompletionCommand.class);
+        BY_NAME.put("version", VersionCommand.class);
     }
 
     private Commands() {}

@@ -15,6 +15,7 @@ import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class Descriptions {
     private Descriptions() {}
 
-    static Shown cluster(ClusterDescription cluster, List<TopicDescription> topics) {
-        Table table = new Table("NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META", "MAX REPLICAS");
+    static Shown cluster(ClusterDescription cluster, Map<Integer, String> versions, List<TopicDescription> topics) {
+        Table table = new Table("NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META", "MAX REPLICAS", "VERSION");
         List<Object> nodes = new ArrayList<>();
         for (ClusterDescription.Node node : cluster.nodes()) {
             String meta = node.id() == cluster.metaLeader() ? "leader" : node.metaVoter() ? "voter" : "learner";
@@ -38,7 +39,8 @@ final class Descriptions {
                     node.http(),
                     node.rack(),
                     meta,
-                    node.maxReplicas() == 0 ? "-" : node.maxReplicas());
+                    node.maxReplicas() == 0 ? "-" : node.maxReplicas(),
+                    versions.getOrDefault(node.id(), "-"));
             nodes.add(Json.map(
                     "id",
                     node.id(),
@@ -61,7 +63,9 @@ final class Descriptions {
                     "maxFeatureLevel",
                     node.maxFeatureLevel(),
                     "maxReplicas",
-                    node.maxReplicas()));
+                    node.maxReplicas(),
+                    "version",
+                    versions.get(node.id())));
         }
         long partitions = topics.stream().mapToLong(t -> t.partitions().size()).sum();
         String text = "cluster " + cluster.clusterId() + ", metadata leader "

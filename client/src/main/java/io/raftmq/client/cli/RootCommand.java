@@ -35,7 +35,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "raftmq",
         description = "Manages and uses a RaftMQ cluster, or runs a node.",
-        version = "raftmq 0.1.0",
+        versionProvider = VersionCommand.Provider.class,
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND")

@@ -18,6 +18,6 @@ final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new IllegalArgumentException("the client jar cannot run 'server " + String.join(" ", forTheBroker)
-                + "'; use deploy/raftmq from the full distribution");
+                + "'; use bin/raftmq from the release archive");
     }
 }

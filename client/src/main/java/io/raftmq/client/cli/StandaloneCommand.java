@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 final class StandaloneCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        throw new IllegalArgumentException(
-                "the client jar cannot run a node; use deploy/raftmq from the full distribution");
+        throw new IllegalArgumentException("the client jar cannot run a node; use bin/raftmq from the release archive");
     }
 }

@@ -14,6 +14,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.InboundFrame;
@@ -246,7 +247,7 @@ final class Connection {
         hearing.pinged(System.nanoTime());
         HandshakeRequest hello = HandshakeRequest.newBuilder()
                 .setClientId(options.clientId())
-                .setSoftware("raftmq-java/0.1.0")
+                .setSoftware("raftmq-java/" + Build.CURRENT.version())
                 .build();
         Completion.then(
                 askAtOnce(ApiKey.HANDSHAKE, hello, HandshakeResponse.parser()),

@@ -7,6 +7,7 @@ import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Connections;
 import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode.Retry;
@@ -56,6 +57,14 @@ public final class ClusterCalls {
         Attempts<T> attempts = new Attempts<>(api, header, parser, patience, lacking);
         attempts.ask(routes.nodes().any());
         return attempts.result;
+    }
+
+    /** Sends a request to one node, without retries. */
+    public <T> CompletableFuture<T> callNode(
+            int nodeId, Endpoint address, ApiKey api, MessageLite header, Parser<T> parser, Duration timeout) {
+        return connections
+                .send(nodeId, address, api, header, null, parser, timeout)
+                .thenApply(Reply::header);
     }
 
     private final class Attempts<T> {

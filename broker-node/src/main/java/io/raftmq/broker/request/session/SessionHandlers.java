@@ -6,6 +6,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import java.util.Map;
@@ -31,7 +32,11 @@ public final class SessionHandlers {
     }
 
     private static void ping(Call call) {
-        call.header(PingRequest.parser());
-        call.answer(PingResponse.getDefaultInstance());
+        call.answer(
+                call.header(PingRequest.parser()).getWithVersion()
+                        ? PingResponse.newBuilder()
+                                .setVersion(Build.CURRENT.fullVersion())
+                                .build()
+                        : PingResponse.getDefaultInstance());
     }
 }
