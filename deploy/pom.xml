@@ -11,6 +11,11 @@
   <name>RaftMQ deploy</name>
   <description>The scripts people run, and the jars behind them.</description>
 
+  <properties>
+    <!-- The build of the scripts in this directory only wants the jars. -->
+    <archive.skip>${maven.test.skip}</archive.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftmq</groupId>
@@ -51,8 +56,81 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${archive.skip}</skip>
+              <target>
+                <ant antfile="${project.basedir}/archive/build.xml" dir="${project.basedir}" inheritAll="false">
+                  <property name="version" value="${project.version}" />
+                  <property name="prebuilt" value="${prebuilt}" />
+                  <property name="jars" refid="maven.runtime.classpath" />
+                </ant>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- ArchiveIT is here because the archive exists only once this module is packaged. -->
+      <id>cluster</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <!-- Also with the profile "prebuilt": the first tier has not compiled it. -->
+                  <skip>${archive.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <systemPropertyVariables>
+                <raftmq.version>${project.version}</raftmq.version>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,5 @@
-# Three nodes. From the repository's root:
-#   mvn -B -DskipTests clean package && docker compose -f deploy/container/compose.yaml up --build
+# Three nodes. From the root of the unpacked release archive, or of a checkout after `mvn -B -DskipTests package`:
+#   docker compose -f deploy/container/compose.yaml up --build
 #   docker compose -f deploy/container/compose.yaml exec raftmq-1 raftmq cluster describe
 # Clients inside the network use raftmq-1:9711,raftmq-2:9711,raftmq-3:9711.
 #

@@ -2,10 +2,21 @@
 
 DEPLOY_DIR=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 REPOSITORY_DIR=$(dirname "$DEPLOY_DIR")
-# An installation without sources sets this to where its jars are.
-RAFTMQ_LIB=${RAFTMQ_LIB:-$DEPLOY_DIR/target/lib}
-# The chaos suite's jar (quickstart, example shop, fault injection) is kept off the server's class path.
-RAFTMQ_SUITE=${RAFTMQ_SUITE:-$DEPLOY_DIR/target/suite}
+
+# Only a checkout builds. It is recognized by RaftMQ's own sources, since an installation may lie beside any pom.xml.
+is_checkout() {
+  [ "$DEPLOY_DIR" -ef "$REPOSITORY_DIR/deploy" ] && [ -f "$REPOSITORY_DIR/broker-node/src/main/java/io/raftmq/broker/Main.java" ]
+}
+
+# This directory is deploy/ in a checkout or a copy of it, and bin/ in the release archive.
+# RAFTMQ_SUITE holds the chaos suite's jar (quickstart, example shop, fault injection), which is kept off the server's class path.
+if is_checkout || [ -d "$DEPLOY_DIR/target/lib" ]; then
+  RAFTMQ_LIB=${RAFTMQ_LIB:-$DEPLOY_DIR/target/lib}
+  RAFTMQ_SUITE=${RAFTMQ_SUITE:-$DEPLOY_DIR/target/suite}
+else
+  RAFTMQ_LIB=${RAFTMQ_LIB:-$REPOSITORY_DIR/lib}
+  RAFTMQ_SUITE=${RAFTMQ_SUITE:-$REPOSITORY_DIR/lib/suite}
+fi
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$1" >&2
@@ -29,7 +40,7 @@ find_java() {
   [ "${version:-17}" -ge 17 ] || fail "$JAVA is Java $version; RaftMQ needs 17 or newer"
 }
 
-# Whether the jars are there and no source is newer than the stamp that the build leaves. Takes milliseconds.
+# Whether the jars are there and no source, template or resource is newer than the stamp that the build leaves. Takes milliseconds.
 is_built() {
   local stamp=$DEPLOY_DIR/target/built
   [ -f "$stamp" ] || return 1
@@ -39,7 +50,7 @@ is_built() {
 # Builds the jars unless they are up to date, or there are no sources (an installation), or RAFTMQ_NO_BUILD is set.
 ensure_built() {
   [ -z "${RAFTMQ_NO_BUILD:-}" ] || return 0
-  if [ ! -f "$REPOSITORY_DIR/pom.xml" ]; then
+  if ! is_checkout; then
     ls "$RAFTMQ_LIB"/broker-node-*.jar >/dev/null 2>&1 || fail "no RaftMQ jars in $RAFTMQ_LIB"
     return
   fi
@@ -47,8 +58,11 @@ ensure_built() {
   command -v mvn >/dev/null || fail "the jars must be built and there is no mvn on the PATH: install Maven 3.8 or newer"
   echo "Building RaftMQ (the first time takes some minutes, mostly downloads) ..." >&2
   # Deleted first: a node that runs keeps the jars it has open, where writing into them would crash it.
-  rm -f "$RAFTMQ_LIB"/*.jar "$DEPLOY_DIR"/target/suite/*.jar
-  (cd "$REPOSITORY_DIR" && mvn -B -q -Dmaven.test.skip=true -Dmaven.artifact.threads=12 package >&2) || fail "the build failed; its messages are above"
+  rm -f "$DEPLOY_DIR"/target/built "$DEPLOY_DIR"/target/lib/*.jar "$DEPLOY_DIR"/target/suite/*.jar
+  # Maven would keep compiling the class that it generated from a template that has been deleted since.
+  rm -rf "$REPOSITORY_DIR/broker-node/target/generated-sources/jte"
+  (cd "$REPOSITORY_DIR" && mvn -B -q -Dmaven.test.skip=true -Dmaven.artifact.threads=12 -pl deploy -am package >&2) ||
+    fail "the build failed; its messages are above"
 }
 
 # Without a locale (cron, systemd, a bare container), or with one that is not installed, Java reads arguments and paths as ASCII.
@@ -68,10 +82,10 @@ jvm_command() {
   JVM=("$JAVA" "@$DEPLOY_DIR/lib/jvm.options")
   # The JVM refuses two collectors, and a heap that begins larger than it may become. So a collector that is chosen comes alone,
   # and a heap of another size begins with that size.
-  local chosen=" ${RAFTMQ_JVM_OPTS:-} "
+  local chosen=" ${RAFTMQ_JVM_OPTS:-} " collector=' -XX:[+]Use[A-Za-z0-9]+GC ' heap=' -Xmx([^ ]+)'
   chosen=${chosen//[[:space:]]/ }
-  [[ $chosen =~ " -XX:+Use"[A-Za-z0-9]+"GC " ]] || JVM+=("@$DEPLOY_DIR/lib/collector.options")
-  if [[ $chosen =~ " -Xmx"([^ ]+) ]]; then JVM+=("-Xms${BASH_REMATCH[1]}"); fi
+  [[ $chosen =~ $collector ]] || JVM+=("@$DEPLOY_DIR/lib/collector.options")
+  if [[ $chosen =~ $heap ]]; then JVM+=("-Xms${BASH_REMATCH[1]}"); fi
   # Messages pass through the whole young generation, and miss the processor's table of pages less often where these are huge.
   # A JVM refuses the flag on other systems than Linux, and warns where the kernel has none to give.
   if grep -qs '\[always\]\|\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then JVM+=(-XX:+UseTransparentHugePages); fi
@@ -83,9 +97,10 @@ jvm_command() {
 # Replaces this process with a main class of the chaos suite. usage: exec_suite CLASS [ARGUMENT...]
 exec_suite() {
   compgen -G "$RAFTMQ_SUITE/chaos-tests-*.jar" >/dev/null ||
-    fail "no chaos-tests jar in $RAFTMQ_SUITE: copy deploy/target/suite from the build there, or set RAFTMQ_SUITE"
+    fail "no chaos-tests jar in $RAFTMQ_SUITE: restore it from the release archive, or set RAFTMQ_SUITE"
   jvm_command
-  JVM[${#JVM[@]} - 1]+=":$RAFTMQ_SUITE/*"
+  local class_path=$((${#JVM[@]} - 1))
+  JVM[class_path]="$RAFTMQ_LIB/*:$RAFTMQ_SUITE/*"
   exec "${JVM[@]}" -Draftmq.deploy="$DEPLOY_DIR" \
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR "$@"
 }

@@ -1,4 +1,4 @@
-# The processes of a local cluster (bash; sourced by deploy/cluster after common.sh). Needs DIR, NODES and BASE_PORT.
+# The processes of a local cluster (bash; sourced by deploy/cluster after common.sh). Needs SELF, DIR, NODES and BASE_PORT.
 #
 # In DIR:  cluster.conf   the number of nodes and the base port
 #          nN.pid         process id of node N, while it is thought to run
@@ -36,7 +36,7 @@ node_config() { node_settings "$1" | last_of_each_key; }
 node_settings() {
   local initial= n
   for ((n = 1; n <= NODES; n++)); do initial+=${initial:+,}$n@$HOST:$(raft_port "$n"):$(client_port "$n"); done
-  echo "# Written by deploy/cluster at each start; to add settings: deploy/cluster start --set key=value"
+  echo "# Written by $SELF at each start; to add settings: $SELF start --set key=value"
   echo "node.id=$1"
   echo "data.dir=${DIR//[#]/\\#}/n$1/data"
   echo "client.port=$(client_port "$1")"
@@ -66,7 +66,7 @@ command_line() {
   if [ -r "/proc/$1/cmdline" ]; then
     tr '\0' ' ' <"/proc/$1/cmdline" 2>/dev/null
   elif [ ! -d /proc/self ]; then
-    ps -p "$1" -o args= 2>/dev/null
+    ps -ww -p "$1" -o args= 2>/dev/null
   fi
 }
 
@@ -236,8 +236,9 @@ stop_nodes() {
       kill -CONT "$pid" 2>/dev/null || true # a paused process sees SIGTERM only when it goes on
     fi
   done
-  for n in "${!stopping[@]}"; do
-    pid=${stopping[$n]}
+  for n in "$@"; do
+    pid=${stopping[$n]:-}
+    [ -n "$pid" ] || continue
     if ! await_gone "$pid" 20 && node_pid "$n" >/dev/null; then
       kill -KILL "$pid" 2>/dev/null || true
       await_gone "$pid" 10 || fail "node $n (process $pid) cannot be killed"

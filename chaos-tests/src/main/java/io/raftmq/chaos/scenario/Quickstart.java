@@ -65,8 +65,8 @@ public final class Quickstart implements Callable<Integer> {
         cluster.stop();
         Runtime.getRuntime().removeShutdownHook(stop);
         if (keep || !verdict.good()) {
-            console.say("Data and logs are kept in " + directory + "; to inspect them: deploy/cluster start --dir "
-                    + directory);
+            console.say("Data and logs are kept in " + directory + "; to inspect them: "
+                    + BrokerCommand.deploy().getFileName() + "/cluster start --dir " + directory);
         } else {
             cluster.wipe();
         }

@@ -32,8 +32,8 @@ class PackagingTest {
             if (line.startsWith("COPY ")) {
                 String[] words = line.split(" ");
                 for (String source : Arrays.asList(words).subList(1, words.length - 1)) {
-                    // The jars are there only after the build; a test must not depend on it.
-                    if (!source.equals("deploy/target/lib")) {
+                    // These are there only after the build; ArchiveIT checks them.
+                    if (!source.startsWith("deploy/target/archive/")) {
                         assertThat(REPOSITORY.resolve(source)).exists();
                     }
                 }
@@ -70,7 +70,7 @@ class PackagingTest {
         Map<String, String> service = unit.getOrDefault("Service", Map.of());
         assertThat(service).containsEntry("User", "raftmq").containsEntry("KillSignal", "SIGTERM");
         assertThat(service.get("ExecStart"))
-                .isEqualTo("/opt/raftmq/deploy/raftmq server --config /etc/raftmq/node.properties");
+                .isEqualTo("/opt/raftmq/bin/raftmq server --config /etc/raftmq/node.properties");
         assertThat(service.get("ExecStartPre")).isEqualTo(service.get("ExecStart") + " --check-config");
         assertThat(unit.getOrDefault("Unit", Map.of())).containsKey("StartLimitBurst");
     }

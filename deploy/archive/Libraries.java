@@ -1,0 +1,132 @@
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Fills the release archive's lib/ and licenses/ from a class path: removes native code that no supported platform uses,
+ * and lists each library's license.
+ *
+ * <p>Usage: {@code java Libraries.java TABLE ARCHIVE_DIRECTORY VERSION CLASS_PATH}
+ */
+public final class Libraries {
+    /** Parts of netty-all. */
+    private static final Pattern UNUSED_JAR = Pattern.compile("^netty-.*(quic|http3|riscv)");
+
+    private static final Pattern NATIVE = Pattern.compile("\\.(so|dylib|jnilib|dll|a)$");
+    private static final Pattern SUPPORTED_CPU = Pattern.compile("x86[-_]64|amd64|linux64|aarch_?64|arm64");
+    private static final Pattern UNSUPPORTED_SYSTEM = Pattern.compile("musl|bsd|sunos|\\.dll$");
+    private static final Pattern LEGAL = Pattern.compile("(?i)(license|notice|copying)[^/.]*(\\.txt|\\.md)?$");
+
+    private record Component(Pattern jars, String license, String holder, String sources) {
+        static Component parse(String line) {
+            String[] fields = line.split(" \\| ");
+            return new Component(Pattern.compile("(" + fields[0] + ")-\\d.*"), fields[1], fields[2], fields[3]);
+        }
+    }
+
+    private Libraries() {}
+
+    public static void main(String[] args) throws IOException {
+        Path table = Path.of(args[0]);
+        Path lib = Path.of(args[1], "lib");
+        Path licenses = Path.of(args[1], "licenses");
+        String ownSuffix = "-" + args[2] + ".jar";
+        List<Component> components = Files.readAllLines(table).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(Component::parse)
+                .toList();
+        List<String> problems = new ArrayList<>();
+        StringBuilder list = new StringBuilder("The libraries in lib/: license, copyright holder or project, and sources.\n"
+                + "The license texts are in this directory, and the jars' own license and notice files in bundled/.\n");
+        for (Path jar : jars(args[3])) {
+            String name = jar.getFileName().toString();
+            if (List.of("raft-store", "client", "meta", "broker-node", "chaos-tests")
+                    .contains(name.replace(ownSuffix, ""))) {
+                copy(jar, name.startsWith("chaos-tests") ? lib.resolve("suite") : lib);
+                continue;
+            }
+            List<Component> inside = components.stream()
+                    .filter(component -> component.jars().matcher(name).matches())
+                    .toList();
+            if (inside.isEmpty()) {
+                problems.add(name + " has no license on record; add a line to " + table);
+            }
+            list.append('\n').append(name).append('\n');
+            for (Component component : inside) {
+                list.append("    " + component.license() + "; " + component.holder() + "; " + component.sources() + "\n");
+                if (!Files.exists(licenses.resolve(component.license() + ".txt"))) {
+                    problems.add(name + " needs " + component.license() + ".txt in " + table.resolveSibling("licenses"));
+                }
+            }
+            copy(jar, lib);
+            extractLegalFiles(jar, licenses.resolve("bundled").resolve(name.replaceFirst("\\.jar$", "")));
+        }
+        Files.writeString(licenses.resolve("THIRD-PARTY.txt"), list);
+        problems.forEach(System.err::println);
+        System.exit(problems.isEmpty() ? 0 : 1);
+    }
+
+    private static List<Path> jars(String classPath) {
+        return Arrays.stream(classPath.split(File.pathSeparator))
+                .filter(entry -> entry.endsWith(".jar"))
+                .map(Path::of)
+                .filter(jar -> !UNUSED_JAR.matcher(jar.getFileName().toString()).find())
+                .sorted(Comparator.comparing(Path::getFileName))
+                .toList();
+    }
+
+    private static boolean isUnused(ZipEntry entry) {
+        String name = entry.getName();
+        return NATIVE.matcher(name).find()
+                && (!SUPPORTED_CPU.matcher(name).find()
+                        || UNSUPPORTED_SYSTEM.matcher(name).find());
+    }
+
+    /** A jar with nothing to remove stays identical to the published one. */
+    private static void copy(Path jar, Path directory) throws IOException {
+        Path target = Files.createDirectories(directory).resolve(jar.getFileName());
+        try (ZipFile source = new ZipFile(jar.toFile())) {
+            if (source.stream().noneMatch(Libraries::isUnused)) {
+                Files.copy(jar, target);
+                return;
+            }
+            try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
+                for (ZipEntry entry : Collections.list(source.entries())) {
+                    if (!isUnused(entry)) {
+                        ZipEntry kept = new ZipEntry(entry.getName());
+                        kept.setTime(entry.getTime());
+                        out.putNextEntry(kept);
+                        try (InputStream in = source.getInputStream(entry)) {
+                            in.transferTo(out);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private static void extractLegalFiles(Path jar, Path directory) throws IOException {
+        try (ZipFile source = new ZipFile(jar.toFile())) {
+            for (ZipEntry entry : Collections.list(source.entries())) {
+                if (LEGAL.matcher(entry.getName()).find()) {
+                    String name = entry.getName().replaceFirst("^META-INF/", "").replace('/', '-');
+                    try (InputStream in = source.getInputStream(entry)) {
+                        Files.copy(in, Files.createDirectories(directory).resolve(name));
+                    }
+                }
+            }
+        }
+    }
+}
