@@ -1,12 +1,12 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.admin.AdminServer;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
+import io.raftmq.broker.http.Router;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
@@ -38,7 +38,7 @@ public final class BrokerNode implements AutoCloseable {
     private final Consumer<String> stopNode;
     private final ClosingOrder closing = new ClosingOrder();
     private @Nullable NodeView view;
-    private @Nullable AdminServer admin;
+    private @Nullable HttpPort http;
     private NodeAssembly.@Nullable Serving serving;
 
     /**
@@ -87,7 +87,12 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Returns the HTTP port for health, metrics and status, or -1 if it is disabled. */
     public int httpPort() {
-        return admin == null ? -1 : admin.port();
+        return http == null ? -1 : http.port();
+    }
+
+    /** The routes of the HTTP port. */
+    Router router() {
+        return Objects.requireNonNull(http, "the HTTP port is off").router();
     }
 
     /** Returns the running node's health and status. */
@@ -129,17 +134,20 @@ public final class BrokerNode implements AutoCloseable {
         RegisterNodeRequest registration = Startup.registration(config, directory.identity(), port);
         ClusterEntry entry = new ClusterEntry(config, directory, network.links(), registration);
         if (config.httpPort() >= 0) {
-            admin = closing.add(new AdminServer(config.listenHost(), config.httpPort(), entry::waitsFor));
+            http = closing.add(new HttpPort(config, network.access(), entry::waitsFor));
         }
         entry.enter();
         NodeAssembly.Storage storage = assembly.openStorage(network, faults);
         NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
         view = hosting.view();
-        if (admin != null) {
-            admin.show(view);
-            closing.add(admin); // a second time: it must close before the parts that it shows
+        if (http != null) {
+            http.show(view);
+            closing.add(http); // a second time: it must close before the parts that it shows
         }
         serving = assembly.serve(network, storage, hosting);
+        if (http != null) {
+            http.serve(view, serving);
+        }
         LOG.info("node {}: serves clients at {}:{}", config.nodeId(), config.advertisedHost(), port);
     }
 }

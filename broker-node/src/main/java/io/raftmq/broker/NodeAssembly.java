@@ -6,6 +6,7 @@ import io.raftmq.broker.access.SecretResealer;
 import io.raftmq.broker.admin.ChangeLog;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.audit.AuditLog;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.NodeAddresses;
@@ -33,6 +34,7 @@ import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
+import io.raftmq.broker.request.admin.ListAuditHandler;
 import io.raftmq.broker.request.admin.ListClientsHandler;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.routing.ForwardHandler;
@@ -261,6 +263,9 @@ final class NodeAssembly {
         GatewayServices services =
                 new GatewayServices(config, api, access, network.server(), network.links(), network.loops());
         RemotingGateway rocketMq = config.rocketMq().isOn() ? new RemotingGateway(services, peers) : null;
+        AuditLog audit =
+                closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));
+        dispatcher.audit(audit);
         dispatcher.serve(Handlers.serving(
                 hosting.services(),
                 directory::identity,
@@ -268,6 +273,8 @@ final class NodeAssembly {
                 Map.of(
                         ApiKey.FORWARD,
                         new ForwardHandler(dispatcher, access),
+                        ApiKey.LIST_AUDIT,
+                        new ListAuditHandler(hosting.services(), audit),
                         ApiKey.GATEWAY,
                         peers::handle,
                         ApiKey.NODE_STATS,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.raftmq.broker.admin.AdminServer;
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -150,7 +150,8 @@ class AdminHttpTest {
         Supplier<String> faulty = () -> {
             throw new IllegalStateException("planted");
         };
-        try (AdminServer server = new AdminServer("127.0.0.1", 0, faulty)) {
+        try (HttpPort server =
+                new HttpPort(Nodes.config(1, dir, Map.of()), new Access(Access.Mode.OFF, null), faulty)) {
             HttpResponse<String> answer = get(server.port(), "/health/ready");
             assertThat(answer.statusCode()).isEqualTo(500);
             assertThat(answer.body()).contains("see the node's log");
@@ -159,7 +160,7 @@ class AdminHttpTest {
 
     @Test
     void nothingCanBeChangedAndNothingElseIsThere() throws Exception {
-        assertThat(get("/").statusCode()).isEqualTo(404);
+        assertThat(get("/nothing-here").statusCode()).isEqualTo(404);
         HttpRequest post = HttpRequest.newBuilder(uri(node.node.httpPort(), "/status"))
                 .POST(HttpRequest.BodyPublishers.ofString("{}"))
                 .build();

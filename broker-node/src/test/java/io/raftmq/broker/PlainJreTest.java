@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("odd-seeds")
 class PlainJreTest {
-    private static final String MODULES = "java.se,jdk.httpserver,jdk.management,jdk.unsupported";
+    private static final String MODULES = "java.se,jdk.management,jdk.unsupported";
 
     private final List<Process> processes = new ArrayList<>();
 

@@ -397,4 +397,15 @@ public interface Admin {
 
     /** Creates a loss audit of a topic. Nothing is read until {@link Audit#catchUp()} is called. */
     Audit audit(String topic);
+
+    /**
+     * Lists the administrative changes that the nodes have recorded, newest first. Each node keeps its last 5,000. Requires an
+     * administrator.
+     *
+     * @param limit 1 to 10,000
+     * @param before only older entries are returned; null to start with the newest
+     */
+    default AuditPage auditLog(int limit, @Nullable Instant before) {
+        throw new UnsupportedOperationException("auditLog");
+    }
 }

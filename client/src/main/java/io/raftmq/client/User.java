@@ -9,8 +9,15 @@ import java.util.List;
  * @param grants the permissions of a user that is not an administrator
  * @param hasSigningSecret whether RocketMQ clients can sign requests as this user; reported by the cluster, and ignored when
  *     creating a user
+ * @param observer whether the user may see the figures of all topics, groups, nodes and clients; this grants neither message
+ *     contents nor changes, and needs feature level 3
  */
-public record User(String name, boolean administrator, Grants grants, boolean hasSigningSecret) {
+public record User(String name, boolean administrator, Grants grants, boolean hasSigningSecret, boolean observer) {
+    /** A user without the observe grant. */
+    public User(String name, boolean administrator, Grants grants, boolean hasSigningSecret) {
+        this(name, administrator, grants, hasSigningSecret, false);
+    }
+
     /** A user without a signing secret. */
     public User(String name, boolean administrator, Grants grants) {
         this(name, administrator, grants, false);

@@ -12,13 +12,25 @@ import org.jspecify.annotations.Nullable;
  * @param revoke permissions to remove; a pattern must be written exactly as it was granted
  * @param signingSecret the new secret for RocketMQ clients (see {@link Admin#createUser(User, char[], char[])}); empty to
  *     remove the current one, or null to keep it
+ * @param observer the new observe grant (see {@link User#observer}), or null to keep the current one
  */
 public record UserChange(
         char @Nullable [] password,
         @Nullable Boolean administrator,
         User.Grants grant,
         User.Grants revoke,
-        char @Nullable [] signingSecret) {
+        char @Nullable [] signingSecret,
+        @Nullable Boolean observer) {
+    /** A change that keeps the observe grant. */
+    public UserChange(
+            char @Nullable [] password,
+            @Nullable Boolean administrator,
+            User.Grants grant,
+            User.Grants revoke,
+            char @Nullable [] signingSecret) {
+        this(password, administrator, grant, revoke, signingSecret, null);
+    }
+
     /** A change that keeps the signing secret. */
     public UserChange(
             char @Nullable [] password, @Nullable Boolean administrator, User.Grants grant, User.Grants revoke) {

@@ -103,6 +103,12 @@ public final class Access {
 
     /** Which topics somebody is told of; null is who need not say who he is. */
     public static Predicate<String> sees(@Nullable Principal who, MetadataImage image) {
+        Rights rights = who == null ? null : who.in(image);
+        return rights != null && rights.isObserver() ? topic -> true : uses(who, image);
+    }
+
+    /** Which topics a client may send to or receive from, and so create by using them. */
+    public static Predicate<String> uses(@Nullable Principal who, MetadataImage image) {
         if (who == null) {
             return topic -> true;
         }

@@ -9,9 +9,16 @@ import java.util.List;
  *
  * @param isNode whether he holds the cluster's key
  * @param isAdministrator whether he may do everything that is not between nodes alone
+ * @param isObserver whether the user may make every {@link Observation}
  */
 public record Rights(
-        String user, boolean isNode, boolean isAdministrator, NameSet send, NameSet receive, NameSet groups) {
+        String user,
+        boolean isNode,
+        boolean isAdministrator,
+        boolean isObserver,
+        NameSet send,
+        NameSet receive,
+        NameSet groups) {
 
     /** RocketMQ clients with tracing on send to it, whatever else they do. */
     private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
@@ -20,11 +27,12 @@ public record Rights(
     private static final List<String> GROUP_TOPIC_PREFIXES = List.of("%RETRY%", "%DEAD%");
 
     static Rights ofNode(String name) {
-        return new Rights(name, true, true, NameSet.NONE, NameSet.NONE, NameSet.NONE);
+        return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE);
     }
 
     static Rights of(User user) {
-        return new Rights(user.name(), false, user.administrator(), user.send(), user.receive(), user.groups());
+        return new Rights(
+                user.name(), false, user.administrator(), user.observer(), user.send(), user.receive(), user.groups());
     }
 
     public boolean maySendTo(String topic) {

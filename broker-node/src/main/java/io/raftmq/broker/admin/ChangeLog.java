@@ -137,7 +137,8 @@ public final class ChangeLog implements Consumer<MetadataImage> {
 
     private static String describe(User user) {
         return "administrator=" + user.administrator() + ", send=" + user.send().patterns() + ", receive="
-                + user.receive().patterns() + ", groups=" + user.groups().patterns();
+                + user.receive().patterns() + ", groups=" + user.groups().patterns()
+                + (user.observer() ? ", observer" : "");
     }
 
     private static List<Integer> nodes(List<Replica> replicas) {

@@ -8,6 +8,16 @@ public interface Caller {
     /** The address that the client connects from. */
     InetAddress address();
 
+    /** The client's own address as text, also if another node has forwarded its request. */
+    default String origin() {
+        return address().getHostAddress();
+    }
+
+    /** Whether another node has forwarded the request on behalf of its client. */
+    default boolean isForwarded() {
+        return false;
+    }
+
     /** Whether a response can still reach the client. */
     boolean isOpen();
 

@@ -34,7 +34,8 @@ public record BrokerConfig(
         int featureLevel,
         Duration shutdownTransfer,
         Optional<Path> logFile,
-        RocketMq rocketMq) {
+        RocketMq rocketMq,
+        Http http) {
 
     public BrokerConfig {
         initialNodes = List.copyOf(initialNodes);
@@ -86,7 +87,31 @@ public record BrokerConfig(
                 featureLevel,
                 shutdownTransfer,
                 logFile,
-                RocketMqSettings.read(new SettingValues(Map.of(), Map.of())));
+                RocketMqSettings.read(new SettingValues(Map.of(), Map.of())),
+                HttpSettings.read(new SettingValues(Map.of(), Map.of())));
+    }
+
+    /**
+     * The HTTP port.
+     *
+     * @param tls {@code off}, {@code accept}, {@code require} or {@code auto}
+     * @param admin {@code true}, {@code false} or {@code auto}
+     */
+    public record Http(
+            String tls,
+            String admin,
+            Set<String> hosts,
+            boolean monitoringNeedsLogin,
+            int maxConnections,
+            int maxRequestBytes) {
+        public Http {
+            hosts = Set.copyOf(hosts);
+        }
+    }
+
+    /** Returns the TLS mode in effect on the HTTP port: {@code off}, {@code accept} or {@code require}. */
+    public String httpTls() {
+        return http.tls().equals("auto") ? clientTls.mode().replace("prefer", "accept") : http.tls();
     }
 
     /**
@@ -310,7 +335,8 @@ public record BrokerConfig(
                 values.integer(Setting.FEATURE_LEVEL),
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),
                 logFile.toString().isEmpty() ? Optional.empty() : Optional.of(logFile),
-                RocketMqSettings.read(values));
+                RocketMqSettings.read(values),
+                HttpSettings.read(values));
     }
 
     /** What one value alone cannot show. */

@@ -113,7 +113,40 @@ public enum Setting {
             "9713",
             -1,
             65_535,
-            "HTTP port for health, metrics and status. -1 disables it; 0 picks a free port (for tests)."),
+            "HTTP port for health, metrics, status, the HTTP API and the console. -1 disables it; 0 picks a free"
+                    + " port (for tests)."),
+    HTTP_TLS(
+            "http.tls",
+            ValueKind.TEXT,
+            "auto",
+            "TLS on the HTTP port, with the files of client.tls: off; accept (TLS and plaintext); require (plaintext"
+                    + " only for health checks and open monitoring); auto (as client.tls)."),
+    HTTP_ADMIN(
+            "http.admin",
+            ValueKind.TEXT,
+            "auto",
+            "Whether HTTP clients that have not logged in may read messages and make changes: true; false; auto (only"
+                    + " if listen.host is a loopback address). Never with access=require."),
+    HTTP_HOSTS(
+            "http.hosts",
+            ValueKind.TEXT,
+            "",
+            "Comma-separated host names under which the API and the console are served without a login, besides IP"
+                    + " addresses, localhost, listen.host and advertised.host; * allows any."),
+    HTTP_MONITORING(
+            "http.monitoring",
+            ValueKind.TEXT,
+            "open",
+            "Who may read /metrics and /status: open (anyone); login (observers and administrators)."),
+    HTTP_MAX_CONNECTIONS(
+            "http.max-connections",
+            ValueKind.INTEGER,
+            "1024",
+            16,
+            100_000,
+            "Open HTTP connections. At the limit, the one that has been idle or slow for longest is closed. Three"
+                    + " quarters may have an API or console request in flight."),
+    HTTP_MAX_REQUEST("http.max-request", ValueKind.SIZE, "8MiB", 1 << 10, 256 << 20, "The largest HTTP request body."),
     ADVERTISED_HOST(
             "advertised.host",
             ValueKind.HOST,

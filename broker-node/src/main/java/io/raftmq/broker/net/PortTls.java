@@ -87,7 +87,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     /** As {@link #guardTaken}, for a protocol that refuses plaintext clients itself. */
-    void offer(ChannelPipeline pipeline) {
+    public void offer(ChannelPipeline pipeline) {
         detect(pipeline, false);
     }
 

@@ -41,7 +41,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What each api needs of who asks. The one table of it; a test fails for an api that has no rule. */
+/** What each API requires of its caller; a test fails for an API without a rule. Observers also pass for an {@code Observation}. */
 final class ApiRules {
     /** Who may ask at all. */
     enum Who {
@@ -97,6 +97,7 @@ final class ApiRules {
                 ApiKey.TRANSFER_LEADER,
                 ApiKey.PREFER_LEADER,
                 ApiKey.ALTER_CLUSTER,
+                ApiKey.LIST_AUDIT,
                 ApiKey.ALTER_QUOTA,
                 ApiKey.LIST_QUOTAS);
         rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS);

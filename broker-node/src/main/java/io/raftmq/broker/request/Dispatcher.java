@@ -1,9 +1,11 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.audit.AuditLog;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
@@ -12,6 +14,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import java.net.InetAddress;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,7 @@ public final class Dispatcher implements RequestHandler {
     private final Predicate<InetAddress> isNode;
     private final Guard guard;
     private volatile ApiTable table;
+    private volatile @Nullable AuditLog audit;
 
     /**
      * @param first what is answered until {@link #serve} is called
@@ -43,6 +47,11 @@ public final class Dispatcher implements RequestHandler {
     /** From now on requests are answered by {@code next}. */
     public void serve(ApiTable next) {
         table = next;
+    }
+
+    /** From now on administrative changes are recorded there. */
+    public void audit(AuditLog log) {
+        audit = log;
     }
 
     @Override
@@ -85,12 +94,26 @@ public final class Dispatcher implements RequestHandler {
                         call,
                         () -> attempt(api, call, () -> {
                             guard.check(api, call);
-                            handler.handle(call);
+                            handler.handle(audited(api, call));
                         }));
             } else {
-                handler.handle(call);
+                handler.handle(audited(api, call));
             }
         });
+    }
+
+    private Call audited(ApiKey api, Call call) {
+        AuditLog log = audit;
+        return log == null || isPassedOn(call.caller()) ? call : log.watch(api, call);
+    }
+
+    /** A node that passes a request on in its own name has recorded it. Any client can claim to be a node, so that is checked. */
+    private boolean isPassedOn(Caller caller) {
+        if (!caller.isFromNode() || caller.isForwarded()) {
+            return false;
+        }
+        Principal user = caller.session().principal();
+        return user == null ? isNode.test(caller.address()) : user.isNode();
     }
 
     private void attempt(ApiKey api, Call call, Runnable work) {

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Observation;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.access.Session;
@@ -11,6 +12,7 @@ import io.raftmq.broker.request.ApiRules.Who;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ScrubRequest;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +97,9 @@ final class Guard {
 
     private static void check(ApiKey api, Rule<?> rule, Call call, Authorizer asked) {
         Rights rights = asked.rights();
+        if (rights.isObserver() && Observation.includes(api, () -> call.header(ScrubRequest.parser()))) {
+            return;
+        }
         switch (rule.who()) {
             case ANYBODY -> {}
             case USER -> {

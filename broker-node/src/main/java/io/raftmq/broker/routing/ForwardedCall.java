@@ -93,6 +93,16 @@ final class ForwardedCall implements Call, Caller {
     }
 
     @Override
+    public String origin() {
+        return request.getAddress().isEmpty() ? outer.caller().origin() : request.getAddress();
+    }
+
+    @Override
+    public boolean isForwarded() {
+        return true;
+    }
+
+    @Override
     public boolean takesAnswers() {
         return outer.caller().takesAnswers();
     }

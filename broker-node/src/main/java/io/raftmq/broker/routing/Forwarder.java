@@ -41,6 +41,7 @@ final class Forwarder {
                 .setApi(request.api().id())
                 .setHeader(request.header().toByteString())
                 .setClientId(caller.clientId())
+                .setAddress(caller.origin())
                 .setUser(user == null ? "" : user.name())
                 .build();
         int link = target.waitMs() == 0

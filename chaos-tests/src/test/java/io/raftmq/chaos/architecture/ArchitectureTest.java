@@ -71,9 +71,19 @@ final class ArchitectureTest {
     static final ArchRule SERVERS_USE_ONLY_THE_CLIENTS_WIRE_FORMAT = noClasses()
             .that()
             .resideInAnyPackage(ours("broker..", "meta.."))
+            .and()
+            .resideOutsideOfPackages(ours("broker.http..", "broker.inprocess..", "broker.rest..", "broker.console.."))
             .should()
             .dependOnClassesThat(
                     resideInAPackage("io.raftmq.client..").and(not(resideInAPackage("io.raftmq.client.wire.."))));
+
+    @ArchTest
+    static final ArchRule THE_HTTP_SERVER_USES_ONLY_THE_CLIENTS_PUBLIC_API = noClasses()
+            .that()
+            .resideInAPackage("io.raftmq.broker.http..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage("io.raftmq.client.*..").and(not(resideInAPackage("io.raftmq.client.wire.."))));
 
     @ArchTest
     static final ArchRule NOTHING_USES_THE_NODES_ASSEMBLY = forbid("broker.*..", "broker");

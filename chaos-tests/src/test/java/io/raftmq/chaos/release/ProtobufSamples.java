@@ -11,6 +11,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.client.wire.proto.Raftmq;
 import io.raftmq.client.wire.proto.RaftmqAccess;
+import io.raftmq.client.wire.proto.RaftmqAudit;
 import io.raftmq.client.wire.proto.RaftmqBatch;
 import io.raftmq.client.wire.proto.RaftmqClaims;
 import io.raftmq.client.wire.proto.RaftmqDeadletter;
@@ -64,6 +65,7 @@ final class ProtobufSamples {
                         RaftmqStory.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqUsage.getDescriptor(),
+                        RaftmqAudit.getDescriptor(),
                         RaftmqMeta.getDescriptor())
                 .forEach(this::add);
     }

@@ -2,6 +2,7 @@ package io.raftmq.client.admin;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.Audit;
+import io.raftmq.client.AuditPage;
 import io.raftmq.client.ClientConnection;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
@@ -185,6 +186,11 @@ public final class ClusterAdmin implements Admin {
     @Override
     public boolean deleteOffsets(String group) {
         return usage.deleteOffsets(group);
+    }
+
+    @Override
+    public AuditPage auditLog(int limit, @Nullable Instant before) {
+        return AuditLogCalls.list(metadata, limit, before);
     }
 
     @Override

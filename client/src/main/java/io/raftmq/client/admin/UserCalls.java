@@ -27,13 +27,14 @@ final class UserCalls {
     }
 
     User create(User user, char[] password, char[] signingSecret) {
-        return alter(AlterUserRequest.newBuilder()
+        AlterUserRequest.Builder request = AlterUserRequest.newBuilder()
                 .setName(user.name())
                 .setAction(UserAction.USER_CREATE)
                 .setVerifier(verifier(password))
                 .setSigningSecret(new String(signingSecret))
                 .setAdministrator(user.administrator())
-                .setGrant(grants(user.grants())));
+                .setGrant(grants(user.grants()));
+        return alter(user.observer() ? request.setObserver(true) : request);
     }
 
     User alter(String name, UserChange change) {
@@ -48,6 +49,9 @@ final class UserCalls {
         }
         if (change.administrator() != null) {
             request.setAdministrator(change.administrator());
+        }
+        if (change.observer() != null) {
+            request.setObserver(change.observer());
         }
         char[] secret = change.signingSecret();
         if (secret != null) {
@@ -71,14 +75,15 @@ final class UserCalls {
 
     private User alter(AlterUserRequest.Builder request) {
         User user = from(call(request).getUser());
-        if (!request.getSigningSecret().isEmpty() && !user.hasSigningSecret()) {
+        boolean secretLost = !request.getSigningSecret().isEmpty() && !user.hasSigningSecret();
+        if (secretLost || (request.getObserver() && !user.observer())) {
             throw new RaftMqException(
                     FailureCode.FEATURE_LEVEL,
                     false,
                     false,
-                    "user " + user.name()
-                            + " was saved without the signing secret, which this cluster's version does not"
-                            + " support; upgrade all nodes");
+                    "user " + user.name() + " was saved without the "
+                            + (secretLost ? "signing secret" : "observe grant")
+                            + ", which this cluster's version does not support; upgrade all nodes");
         }
         return user;
     }
@@ -113,6 +118,7 @@ final class UserCalls {
                 user.getName(),
                 user.getAdministrator(),
                 new User.Grants(grants.getSendList(), grants.getReceiveList(), grants.getGroupsList()),
-                user.getHasSigningSecret());
+                user.getHasSigningSecret(),
+                user.getObserver());
     }
 }

@@ -71,6 +71,22 @@ final class ClusterCommand {
         return ExitCodes.OK;
     }
 
+    @Command(
+            name = "audit-log",
+            description = "Lists who made which administrative change, newest first; with --json, in detail.")
+    int auditLog(
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "50",
+                            description = "Number of changes (default: 50)")
+                    int limit) {
+        try (RaftMqClient client = root.connect()) {
+            root.print(AuditLogText.of(client.admin().auditLog(limit, null)));
+        }
+        return ExitCodes.OK;
+    }
+
     /** Topics deleted between the two questions are left out. */
     private static List<TopicDescription> topics(Admin admin) {
         List<TopicDescription> topics = new ArrayList<>();

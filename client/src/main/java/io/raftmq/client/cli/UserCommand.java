@@ -46,6 +46,8 @@ final class UserCommand {
     int create(
             @Parameters(paramLabel = "NAME", description = "User name") String name,
             @Option(names = "--administrator", description = "Grant all permissions") boolean administrator,
+            @Option(names = "--observer", description = "Allow seeing all figures, but no messages and no changes")
+                    boolean observer,
             @Option(names = "--send", paramLabel = "TOPIC", split = ",", description = "Allow sending to these topics")
                     List<String> send,
             @Option(
@@ -66,7 +68,7 @@ final class UserCommand {
             throws IOException {
         Passwords.New password = Passwords.ofNewUser(passwordFile);
         Passwords.New secret = signing.read();
-        User user = new User(name, administrator, grants(send, receive, groups));
+        User user = new User(name, administrator, grants(send, receive, groups), false, observer);
         try (RaftMqClient client = root.connect()) {
             User created = secret == null
                     ? client.admin().createUser(user, password.secret())
@@ -84,6 +86,9 @@ final class UserCommand {
             @Option(names = "--administrator", negatable = true, description = "Grant or revoke administrator rights")
                     @Nullable
                     Boolean administrator,
+            @Option(names = "--observer", negatable = true, description = "Grant or revoke seeing all figures")
+                    @Nullable
+                    Boolean observer,
             @Option(names = "--send", paramLabel = "TOPIC", split = ",", description = "Allow sending to these topics")
                     List<String> send,
             @Option(
@@ -137,7 +142,8 @@ final class UserCommand {
                 administrator,
                 grants(send, receive, groups),
                 grants(noSend, noReceive, noGroups),
-                removeSecret ? new char[0] : newSecret);
+                removeSecret ? new char[0] : newSecret,
+                observer);
         try (RaftMqClient client = root.connect()) {
             root.print(shown(client.admin().alterUser(name, change), password, secret));
         }
@@ -209,7 +215,12 @@ final class UserCommand {
                 table.row(user.name(), "(administrator)", "(administrator)", "(administrator)", secret);
             } else {
                 User.Grants grants = user.grants();
-                table.row(user.name(), text(grants.send()), text(grants.receive()), text(grants.groups()), secret);
+                table.row(
+                        user.name() + (user.observer() ? " (observer)" : ""),
+                        text(grants.send()),
+                        text(grants.receive()),
+                        text(grants.groups()),
+                        secret);
             }
         }
         return table.toString();
@@ -227,6 +238,7 @@ final class UserCommand {
         json.put("receive", new ArrayList<>(user.grants().receive()));
         json.put("groups", new ArrayList<>(user.grants().groups()));
         json.put("hasSigningSecret", user.hasSigningSecret());
+        json.put("observer", user.observer());
         return json;
     }
 }

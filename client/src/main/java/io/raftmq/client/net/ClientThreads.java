@@ -83,7 +83,7 @@ public final class ClientThreads implements AutoCloseable {
         return pool;
     }
 
-    EventLoop eventLoop() {
+    public EventLoop eventLoop() {
         return loops.next();
     }
 

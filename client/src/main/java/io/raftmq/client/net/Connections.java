@@ -3,9 +3,11 @@ package io.raftmq.client.net;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Credentials;
 import io.raftmq.client.wire.ApiKey;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +23,7 @@ public final class Connections implements AutoCloseable {
     private final ClientTls tls;
     private final ClientThreads threads;
     private final @Nullable Login login;
+    private final @Nullable Transport transport;
     private final ConcurrentHashMap<Endpoint, Connection> byEndpoint = new ConcurrentHashMap<>();
     private volatile SilenceListener silences = (endpoint, since) -> {};
     private volatile boolean closed;
@@ -31,6 +34,12 @@ public final class Connections implements AutoCloseable {
     }
 
     public Connections(ClientOptions options, ClientTls tls, ClientThreads threads) {
+        this(options, tls, threads, null);
+    }
+
+    /** @param transport takes all requests instead of sockets, unless it is null */
+    public Connections(ClientOptions options, ClientTls tls, ClientThreads threads, @Nullable Transport transport) {
+        this.transport = transport;
         this.options = options;
         this.tls = tls;
         this.threads = threads;
@@ -70,6 +79,9 @@ public final class Connections implements AutoCloseable {
             @Nullable ByteBuf payload,
             Parser<T> parser,
             Duration timeout) {
+        if (transport != null) {
+            return transport.send(api, header, copyAndRelease(payload), parser, timeout);
+        }
         Connection connection = byEndpoint.get(to);
         if (connection == null) {
             connection = byEndpoint.computeIfAbsent(to, this::connection);
@@ -78,6 +90,17 @@ public final class Connections implements AutoCloseable {
             }
         }
         return connection.send(nodeId, api, header, payload, parser, timeout);
+    }
+
+    private static ByteBuffer copyAndRelease(@Nullable ByteBuf payload) {
+        if (payload == null) {
+            return ByteBuffer.allocate(0);
+        }
+        try {
+            return ByteBuffer.wrap(ByteBufUtil.getBytes(payload));
+        } finally {
+            payload.release();
+        }
     }
 
     private Connection connection(Endpoint to) {

@@ -41,6 +41,7 @@ import io.raftmq.client.consumer.StreamPushConsumer;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.ClientTls;
 import io.raftmq.client.net.Connections;
+import io.raftmq.client.net.Transport;
 import io.raftmq.client.producer.BatchingProducer;
 import io.raftmq.client.request.ReplyTopics;
 import io.raftmq.client.request.TopicReplier;
@@ -80,6 +81,7 @@ final class NettyClient implements RaftMqClient {
 
     private final ClientOptions options;
     private final ClientThreads threads;
+    private final boolean ownsThreads;
     private final Connections connections;
     private final Routes routes;
     private final ClusterCalls cluster;
@@ -94,10 +96,20 @@ final class NettyClient implements RaftMqClient {
     private @Nullable Stage closing;
 
     NettyClient(ClientOptions options) {
+        // Unusable TLS files are refused before there are threads.
+        this(options, ClientTls.of(options), new ClientThreads(options.clientId(), options.callbackThreads()), null);
+    }
+
+    /** A client inside a broker. The threads stay the caller's. */
+    NettyClient(ClientOptions options, ClientThreads threads, Transport transport) {
+        this(options, ClientTls.of(options), threads, transport);
+    }
+
+    private NettyClient(ClientOptions options, ClientTls tls, ClientThreads threads, @Nullable Transport transport) {
         this.options = options;
-        ClientTls tls = ClientTls.of(options); // refused before there are threads
-        threads = new ClientThreads(options.clientId(), options.callbackThreads());
-        connections = new Connections(options, tls, threads);
+        this.threads = threads;
+        ownsThreads = transport == null;
+        connections = new Connections(options, tls, threads, transport);
         routes = new Routes(connections, options);
         connections.whenSilent(routes::silent);
         cluster = new ClusterCalls(routes, connections, threads);
@@ -283,7 +295,9 @@ final class NettyClient implements RaftMqClient {
                     .forEach(child -> end(child.closer()));
         }
         connections.close();
-        threads.close();
+        if (ownsThreads) {
+            threads.close();
+        }
     }
 
     /** An application's code may throw while its consumer closes: the others are to be closed all the same. */

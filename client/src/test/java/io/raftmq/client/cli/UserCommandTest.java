@@ -61,6 +61,14 @@ class UserCommandTest {
     }
 
     @Test
+    void theObserveGrantIsGivenShownAndRevoked() {
+        assertThat(cli.run("user", "create", "watcher", "--observer")).isZero();
+        assertThat(cli.out()).contains("watcher (observer)");
+        assertThat(cli.run("user", "alter", "watcher", "--no-observer")).isZero();
+        assertThat(changes.get(0).observer()).isFalse();
+    }
+
+    @Test
     void aPasswordThatNobodyGaveIsMadeUpAndShownOnce() {
         assertThat(cli.run("user", "create", "billing", "--receive", "orders*,refunds", "--group", "billing*"))
                 .as(cli.err())

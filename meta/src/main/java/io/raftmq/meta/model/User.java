@@ -12,6 +12,7 @@ import io.raftmq.client.wire.scram.Verifier;
  * @param receive topics he may receive from
  * @param groups consumer groups he may do it as
  * @param sealedSecret the signing secret for RocketMQ clients, encrypted under the cluster key; empty if there is none
+ * @param observer may see all figures, but no message contents
  */
 public record User(
         String name,
@@ -20,7 +21,20 @@ public record User(
         NameSet send,
         NameSet receive,
         NameSet groups,
-        ByteString sealedSecret) {
+        ByteString sealedSecret,
+        boolean observer) {
+    /** A user without the observe grant. */
+    public User(
+            String name,
+            Verifier verifier,
+            boolean administrator,
+            NameSet send,
+            NameSet receive,
+            NameSet groups,
+            ByteString sealedSecret) {
+        this(name, verifier, administrator, send, receive, groups, sealedSecret, false);
+    }
+
     /** A user without a signing secret. */
     public User(String name, Verifier verifier, boolean administrator, NameSet send, NameSet receive, NameSet groups) {
         this(name, verifier, administrator, send, receive, groups, ByteString.EMPTY);

@@ -21,6 +21,7 @@ public final class UserValues {
                 .addAllReceive(user.receive().patterns())
                 .addAllGroups(user.groups().patterns())
                 .setSealedSecret(user.sealedSecret())
+                .setObserver(user.observer())
                 .build();
     }
 
@@ -32,6 +33,7 @@ public final class UserValues {
                 new NameSet(value.getSendList()),
                 new NameSet(value.getReceiveList()),
                 new NameSet(value.getGroupsList()),
-                value.getSealedSecret());
+                value.getSealedSecret(),
+                value.getObserver());
     }
 }

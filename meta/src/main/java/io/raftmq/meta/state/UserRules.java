@@ -38,6 +38,14 @@ final class UserRules {
                             + FeatureLevel.USERS);
         }
         checkSecret(request, image);
+        if (request.getObserver() && image.featureLevel() < FeatureLevel.OBSERVERS) {
+            throw new MetaException(
+                    ErrorCode.FEATURE_LEVEL,
+                    "the observe grant requires feature level " + FeatureLevel.OBSERVERS + ", and the cluster is at "
+                            + image.featureLevel()
+                            + ": once every node runs this version, run raftmq cluster alter --feature-level "
+                            + FeatureLevel.OBSERVERS);
+        }
         String name = Bounds.user(request.getName());
         User now = image.users().get(name);
         if (request.getAction() == UserAction.USER_DELETE) {
@@ -102,7 +110,8 @@ final class UserRules {
                 names("topic", before.send(), more.getSendList(), less.getSendList()),
                 names("topic", before.receive(), more.getReceiveList(), less.getReceiveList()),
                 names("group", before.groups(), more.getGroupsList(), less.getGroupsList()),
-                sealedSecret(before, request));
+                sealedSecret(before, request),
+                request.hasObserver() ? request.getObserver() : before.observer());
         int grants = user.send().patterns().size()
                 + user.receive().patterns().size()
                 + user.groups().patterns().size();
@@ -153,6 +162,7 @@ final class UserRules {
         return UserInfo.newBuilder()
                 .setName(user.name())
                 .setAdministrator(user.administrator())
+                .setObserver(user.observer())
                 .setHasSigningSecret(!user.sealedSecret().isEmpty())
                 .setGrants(Grants.newBuilder()
                         .addAllSend(user.send().patterns())

@@ -80,6 +80,13 @@ class UserRulesTest {
     }
 
     @Test
+    void theObserveGrantWaitsForItsFeatureLevel() {
+        assertThatThrownBy(() -> ask(request(UserAction.USER_CREATE, "watcher").setObserver(true)))
+                .hasMessageContaining("the observe grant requires feature level 3");
+        assertThat(all()).isEmpty();
+    }
+
+    @Test
     void resealingDoesNotUndoAChangeOfTheSecret() {
         world = new World(3);
         world.form(3);

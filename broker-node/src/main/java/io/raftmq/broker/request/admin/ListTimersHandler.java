@@ -33,7 +33,7 @@ final class ListTimersHandler implements ApiHandler {
         InvalidRequestException.require(
                 request.getFromDueMs() >= 0 && request.getFromHeldId() >= 0, "from must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
-        HeldAccess access = Callers.access(call, partitions.image());
+        HeldAccess access = Callers.listing(call, partitions.image());
         if (partition != null) {
             partition.submitAfterReadBarrier(
                     call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));

@@ -32,7 +32,7 @@ final class ListTransactionsHandler implements ApiHandler {
                 request.getMax() >= 1 && request.getMax() <= MOST,
                 "max must be from 1 to " + MOST + ", not " + request.getMax());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
-        HeldAccess access = Callers.access(call, partitions.image());
+        HeldAccess access = Callers.listing(call, partitions.image());
         if (partition != null) {
             partition.submitAfterReadBarrier(
                     call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));

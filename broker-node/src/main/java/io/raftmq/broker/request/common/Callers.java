@@ -31,4 +31,11 @@ public final class Callers {
         }
         return rights.isAdministrator() ? HeldAccess.ALL : new HeldAccess(rights.user(), rights::mayBe);
     }
+
+    /** What the call may list: an observer sees everything. */
+    public static HeldAccess listing(Call call, MetadataImage image) {
+        Principal caller = call.caller().session().principal();
+        Rights rights = caller == null ? null : caller.in(image);
+        return rights != null && rights.isObserver() ? HeldAccess.ALL : access(call, image);
+    }
 }

@@ -60,9 +60,9 @@ final class MetadataHandler implements ApiHandler {
             answer(call, request, image, ErrorCode.UNKNOWN_TOPIC, Map.of());
         } else if (request.getAutoCreate() && image.settings().autoCreateTopics()) {
             Map<String, String> refusals = new ConcurrentHashMap<>();
-            boolean maySeeAll = missing.stream().allMatch(sees);
+            boolean maySeeAll = missing.stream().allMatch(Access.uses(who, image));
             (maySeeAll ? CompletableFuture.completedFuture(image) : upToDate()) // he may have been allowed a moment ago
-                    .thenCompose(newest -> create(missing, Access.sees(who, newest), newest, refusals))
+                    .thenCompose(newest -> create(missing, Access.uses(who, newest), newest, refusals))
                     .whenComplete((done, thrown) -> answerUpToDate(call, request, refusals));
         } else {
             answerUpToDate(call, request, Map.of());

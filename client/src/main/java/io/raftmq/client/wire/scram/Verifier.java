@@ -1,6 +1,7 @@
 package io.raftmq.client.wire.scram;
 
 import com.google.protobuf.ByteString;
+import java.security.MessageDigest;
 
 /**
  * What a server keeps of a password. It tells who knows the password; whoever steals it can neither log in with it nor read
@@ -18,6 +19,13 @@ public record Verifier(ByteString salt, int iterations, ByteString storedKey, By
                 iterations,
                 ByteString.copyFrom(Scram.hash(Scram.hmac(saltedPassword, "Client Key"))),
                 ByteString.copyFrom(Scram.hmac(saltedPassword, "Server Key")));
+    }
+
+    /** Whether this was made from that password. Slow on purpose: not for event loops. */
+    public boolean matches(char[] password) {
+        byte[] saltBytes = salt.toByteArray();
+        Verifier tried = of(Scram.saltedPassword(password, saltBytes, iterations), saltBytes, iterations);
+        return MessageDigest.isEqual(tried.storedKey.toByteArray(), storedKey.toByteArray());
     }
 
     /** Without its content: that belongs in no log. */

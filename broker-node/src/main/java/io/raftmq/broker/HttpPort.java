@@ -1,0 +1,59 @@
+package io.raftmq.broker;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.admin.MonitoringRoutes;
+import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.http.Router;
+import io.raftmq.broker.http.WebServer;
+import io.raftmq.broker.inprocess.InProcessClients;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles what the HTTP port serves: health from the start, the rest as the node's parts come up. */
+final class HttpPort implements AutoCloseable {
+    private final BrokerConfig config;
+    private final Router router = new Router();
+    private final MonitoringRoutes monitoring;
+    private final WebServer server;
+    private volatile @Nullable InProcessClients clients;
+
+    /** @param waitsFor why the node is not ready while it has nothing to show */
+    HttpPort(BrokerConfig config, Access access, Supplier<String> waitsFor) throws IOException {
+        this.config = config;
+        monitoring = new MonitoringRoutes(router, waitsFor);
+        server = new WebServer(config, access, router);
+    }
+
+    void show(NodeView view) {
+        monitoring.show(view);
+    }
+
+    /** Called once the node serves requests. Routes that call the cluster are added here. */
+    void serve(NodeView view, NodeAssembly.Serving serving) {
+        InProcessClients started = new InProcessClients(
+                serving.api(), config.advertisedHost(), view.server().port());
+        clients = started;
+        server.serve(started);
+    }
+
+    Router router() {
+        return router;
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    /** May be called again. */
+    @Override
+    public void close() {
+        server.close();
+        InProcessClients started = clients;
+        if (started != null) {
+            started.close();
+        }
+        monitoring.close();
+    }
+}
