@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.http.Need;
@@ -16,9 +17,13 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.AuditPage;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
@@ -38,8 +43,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -253,6 +260,53 @@ class HttpAccessTest {
         assertThat(as("shop", 0, "POST /api/ack/nonsense").statusCode()).isEqualTo(400);
         assertThat(as("shop", 0, "POST /api/send/payroll").statusCode()).isEqualTo(403);
         assertThat(as("shop", 0, "POST /api/topics/mine").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void aLeaseCanBeRenewedRetriedAndRejectedAndALongPollEndsWithItsClient() throws Exception {
+        BrokerNode node = NODES.get(1);
+        Nodes.await("the user is known", () -> node.api().image().users().containsKey("boss"));
+        Principal boss =
+                new Principal("boss", node.api().image().users().get("boss").verifier());
+        AtomicBoolean connected = new AtomicBoolean(true);
+        try (InProcessClients inside = new InProcessClients(node.api(), "127.0.0.1", node.clientPort())) {
+            UserClient client = inside.open(boss, InetAddress.getLoopbackAddress(), connected::get, false);
+            client.admin().createTopic("jobs", 1, TopicSettings.defaults());
+            client.send(Message.of("jobs", "job".getBytes(UTF_8))).get();
+            Duration minute = Duration.ofMinutes(1);
+            Callable<CompletableFuture<List<MessageView>>> receive = () -> client.receive(
+                    SimpleConsumerOptions.builder("workers")
+                            .subscribe("jobs")
+                            .startFrom(StartFrom.earliest())
+                            .build(),
+                    1,
+                    minute,
+                    minute);
+
+            Receipt first = Receipt.of(receive.call().get().get(0));
+            client.retry("workers", client.renew("workers", first, minute).get(), Duration.ZERO)
+                    .get();
+            Receipt second = Receipt.of(receive.call().get().get(0));
+            assertThatThrownBy(() -> client.ack("workers", first).get()).hasMessageContaining("holds no lease");
+            client.reject("workers", second, "no use").get();
+            assertThat(client.admin()
+                            .usage(List.of("jobs"))
+                            .partitions()
+                            .get(0)
+                            .groups()
+                            .get(0)
+                            .deadLetters())
+                    .isEqualTo(1);
+            try (PullConsumer reader = client.pullConsumer(PullConsumerOptions.defaults())) {
+                reader.assignTopic("jobs");
+                reader.seek(new TopicPartition("jobs", 0), 0);
+                assertThat(reader.poll(minute)).hasSize(1);
+            }
+
+            CompletableFuture<List<MessageView>> waiting = receive.call();
+            connected.set(false);
+            assertThatThrownBy(waiting::get).hasMessageContaining("disconnected");
+        }
     }
 
     @Test
