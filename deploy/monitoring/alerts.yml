@@ -206,3 +206,59 @@ groups:
           description: >-
             The nodes cannot keep up with due messages. If sends are also slow, see docs/operations/monitoring.md#send-latency. Otherwise too many
             are due at once in too few partitions: spread their delivery times, or give the topic more partitions.
+
+      - alert: RaftmqGroupStuck
+        expr: max by (job, group, topic) (raftmq_consumer_ready_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A message of topic {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for group {{ $labels.group }}
+          description: >-
+            Its consumers are down, stuck or too slow: "raftmq group describe {{ $labels.group }}" shows members and progress.
+            Exclude groups that run only now and then from this rule, and delete the group if it is unused.
+
+      - alert: RaftmqFrequentElections
+        expr: sum by (job) (increase(raftmq_election_seconds_count{cause="leader_lost"}[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Partitions of {{ $labels.job }} keep losing their leaders
+          description: >-
+            Each election interrupts a partition for about a second. Look for a node that restarts, pauses for garbage collection
+            or has an unreliable network or disk. See docs/operations/monitoring.md#elections-and-replica-lag.
+
+      - alert: RaftmqInternalErrors
+        expr: sum by (job, instance, api) (increase(raftmq_request_errors_total{code="INTERNAL"}[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.api }} requests on {{ $labels.instance }} failed with an internal error'
+          description: >-
+            Clients retry them. The node's log has the cause.
+
+      - alert: RaftmqGarbageCollection
+        expr: sum by (job, instance) (rate(jvm_gc_collection_seconds_sum{job=~"raftmq.*"}[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in garbage collection
+          description: >-
+            Its heap is probably nearly full, and a node that runs out of heap exits. Restart it with a larger heap. See
+            docs/operations/deploy.md#jvm-options.
+
+      - alert: RaftmqOpenFiles
+        expr: process_files_open_files{job=~"raftmq.*"} / process_files_max_files > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors
+          description: >-
+            At the limit it cannot accept connections or open files. Raise the limit, or find the client that opens too many connections.
+
+      - alert: RaftmqCertificateExpires
+        expr: raftmq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          description: >-
+            Replace its files. The client port reloads them; the Raft port needs a restart of the node.

@@ -256,6 +256,7 @@ final class NodeAssembly {
                 network.links(),
                 access,
                 network.server().memory(),
+                network.server().counters().apis(),
                 storage.meta()::image,
                 partitions::leaderHeard,
                 partitions::findDueChecks);

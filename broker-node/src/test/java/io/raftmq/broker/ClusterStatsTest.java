@@ -18,11 +18,18 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.ElectionCause;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -47,7 +54,7 @@ class ClusterStatsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
+        cluster = new TestCluster(dir, 3, Map.of("rocketmq.metrics", "true"));
         client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
         orders = cluster.createTopic("orders", 1);
         cluster.createTopic("audit", 3);
@@ -122,6 +129,39 @@ class ClusterStatsTest {
     }
 
     @Test
+    @Order(2)
+    void metricsAddUpOverTheNodesAndDisappearWithTheirTopic() throws Exception {
+        String billing = "{group=\"billing\",topic=\"orders\"}";
+        Nodes.await("the dead letter is counted", () -> metric("raftmq_consumer_dead_lettered_total" + billing) == 1);
+        assertThat(metric("raftmq_consumer_lag_messages" + billing)).isEqualTo(8);
+        assertThat(metric("raftmq_consumer_lag_seconds" + billing)).isPositive();
+        assertThat(metric("raftmq_consumer_messages_out_total" + billing)).isEqualTo(4);
+        assertThat(metric("raftmq_topic_messages_in_total{topic=\"audit\"}")).isEqualTo(3);
+        assertThat(metric("raftmq_topic_message_size_bytes_bucket{topic=\"orders\",le=\"1024.0\"}"))
+                .isEqualTo(11);
+        assertThat(metric("raftmq_topic_events_total{event=\"timer_scheduled\""))
+                .isEqualTo(1);
+        assertThat(metric("raftmq_request_seconds_count{api=\"PRODUCE\"}")).isGreaterThanOrEqualTo(14);
+        assertThat(metric("raftmq_election_seconds_count")).isGreaterThanOrEqualTo(4);
+        assertThat(metric("jvm_memory_used_bytes{area=\"heap\"")).isPositive();
+        assertThat(metric("process_cpu_seconds_total")).isPositive();
+        assertThat(metric("rocketmq_consumer_lag_messages{cluster=\"DefaultCluster\",consumer_group=\"billing\""))
+                .isEqualTo(8);
+
+        assertThat(cluster.ask(
+                                ApiKey.DESCRIBE_GROUP,
+                                DescribeGroupRequest.newBuilder()
+                                        .setGroup("none")
+                                        .build())
+                        .failed())
+                .isTrue();
+        assertThat(metric("raftmq_request_errors_total{api=\"DESCRIBE_GROUP\"")).isPositive();
+
+        client.admin().deleteTopic("audit");
+        Nodes.await("its series are gone", () -> series().noneMatch(line -> line.contains("\"audit\"")));
+    }
+
+    @Test
     @Order(3)
     void namesTheCauseOfAnElectionAndTheNodeThatIsMissing() throws Exception {
         int first = cluster.leaderOf(orders);
@@ -140,6 +180,26 @@ class ClusterStatsTest {
         History history = cluster.node(survivor).view().stats().history();
         Nodes.await(
                 "a sample with the lag", () -> history.group("billing").stream().anyMatch(sample -> sample.lag() == 8));
+    }
+
+    /** The sum of all nodes' series that begin with the prefix. */
+    private static double metric(String prefix) throws IOException {
+        return series().filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    private static Stream<String> series() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (int node = 1; node <= 3; node++) {
+            try (InputStream in = URI.create(
+                            "http://127.0.0.1:" + cluster.node(node).httpPort() + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                all.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return all.toString().lines();
     }
 
     private static boolean won(ClusterStats stats, ElectionCause cause, int previous) {

@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
 final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final GroupMetrics groups;
+    private final JvmMetrics jvm = new JvmMetrics(registry);
 
     NodeMetrics(NodeView node) {
         groups = new GroupMetrics(node, registry);
@@ -41,6 +42,13 @@ final class NodeMetrics implements AutoCloseable {
                 "raftmq_log_write_seconds",
                 "Latency of CommitLog writes, including fsync where required",
                 node.store().logWrites());
+        DurationMetrics.register(
+                registry,
+                "raftmq_timers_lateness_seconds",
+                "Lateness of each release of delayed messages, by its earliest message",
+                node.counters().timers().lateness());
+        registry.getPrometheusRegistry().register(new LabeledMetrics(node));
+        CapacityMetrics.register(registry, node);
         TransactionMetrics.register(registry, node);
         count(
                 "raftmq.damaged.reads",
@@ -220,6 +228,7 @@ final class NodeMetrics implements AutoCloseable {
 
     /** All of them, as Prometheus reads them. */
     String scrape() {
+        jvm.register();
         groups.refresh();
         return registry.scrape();
     }

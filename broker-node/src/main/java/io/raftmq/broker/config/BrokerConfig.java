@@ -119,6 +119,7 @@ public record BrokerConfig(
      *
      * @param nameServerPort -1 if the gateway is off
      * @param sharedAddress host:port, or empty
+     * @param metrics whether metrics also appear under RocketMQ's names
      */
     public record RocketMq(
             int nameServerPort,
@@ -129,7 +130,8 @@ public record BrokerConfig(
             boolean secondBroker,
             int maxPullMessages,
             Duration transactionCheckInterval,
-            Duration drainTime) {
+            Duration drainTime,
+            boolean metrics) {
         public boolean isOn() {
             return nameServerPort >= 0;
         }

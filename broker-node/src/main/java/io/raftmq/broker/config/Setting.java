@@ -182,6 +182,11 @@ public enum Setting {
             ValueKind.TEXT,
             "DefaultCluster",
             "The cluster name that RocketMQ clients and tools see. The same on all nodes."),
+    ROCKETMQ_METRICS(
+            "rocketmq.metrics",
+            ValueKind.BOOLEAN,
+            "false",
+            "Also export traffic and lag under the metric names of a RocketMQ 5 broker. It works without the gateway."),
     ROCKETMQ_SHARED_ADDRESS(
             "rocketmq.shared-address",
             ValueKind.TEXT,

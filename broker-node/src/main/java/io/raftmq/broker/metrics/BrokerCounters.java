@@ -13,6 +13,7 @@ public final class BrokerCounters {
     public final LongAdder servedBytes = new LongAdder();
     public final LongAdder damagedReads = new LongAdder();
     public final LongAdder refused = new LongAdder();
+    public final LongAdder stateStalls = new LongAdder();
     private final FilterCounters filters = new FilterCounters();
     private final TransactionCounters transactions = new TransactionCounters();
     private final ClaimCounters claims = new ClaimCounters();

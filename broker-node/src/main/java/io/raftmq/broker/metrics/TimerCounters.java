@@ -1,5 +1,7 @@
 package io.raftmq.broker.metrics;
 
+import io.raftmq.store.Durations;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -12,9 +14,17 @@ public final class TimerCounters {
     private final LongAccumulator mostLateMs = new LongAccumulator(Math::max, 0);
     private final LongAdder carriedBytes = new LongAdder();
 
+    private final Durations lateness = new Durations();
+
+    /** Of each release, the lateness of its earliest message. */
+    public Durations lateness() {
+        return lateness;
+    }
+
     /** Messages joined the queue, the earliest of them so late. */
     public void fired(int messages, long earliestLateMs) {
         fired.add(messages);
+        lateness.add(TimeUnit.MILLISECONDS.toNanos(earliestLateMs));
         lateMs.add(messages * Math.max(0, earliestLateMs));
         mostLateMs.accumulate(earliestLateMs);
     }

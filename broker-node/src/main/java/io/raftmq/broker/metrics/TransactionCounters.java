@@ -29,15 +29,17 @@ public final class TransactionCounters {
     }
 
     /** Ends were answered. */
-    public void ended(EndTransactionRequest request, List<TransactionEnded> results) {
+    public void ended(EndTransactionRequest request, List<TransactionEnded> results, PartitionCounters partition) {
         for (int i = 0; i < results.size(); i++) {
             TransactionDecision wanted = request.getEnds(i).getDecision();
             if (results.get(i).getError() != 0) {
                 refused.increment();
             } else if (wanted == TransactionDecision.TRANSACTION_COMMIT) {
                 committed.increment();
+                partition.add(PartitionCounters.Event.TRANSACTION_COMMITTED, 1);
             } else if (wanted == TransactionDecision.TRANSACTION_ROLLBACK) {
                 rolledBack.increment();
+                partition.add(PartitionCounters.Event.TRANSACTION_ROLLED_BACK, 1);
             }
         }
     }

@@ -82,7 +82,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<InboundFrame> 
         counters.requests.increment();
         int size =
                 OVERHEAD + HEADER_COPIES * frame.headerBytes() + frame.payload().readableBytes();
-        Call call = new WireCall(frame, connection, size);
+        Call call = new WireCall(frame, connection, size, counters.apis());
         if (connection.take(size) && !frame.isSkipped()) {
             handler.handle(call);
         } else {

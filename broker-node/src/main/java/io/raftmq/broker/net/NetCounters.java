@@ -1,5 +1,6 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.broker.metrics.ApiCounters;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the client port has seen since the start. */
@@ -9,7 +10,14 @@ public final class NetCounters {
     final LongAdder malformed = new LongAdder();
     final LongAdder idleClosed = new LongAdder();
 
+    private final ApiCounters apis = new ApiCounters();
+
     NetCounters() {}
+
+    /** Requests by API, including those of the other protocols' front ends. */
+    public ApiCounters apis() {
+        return apis;
+    }
 
     /** Requests that arrived. */
     public long requests() {

@@ -6,7 +6,9 @@ import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Payload;
+import io.raftmq.broker.metrics.ApiCounters;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.InboundFrame;
 import io.raftmq.client.wire.OutboundFrame;
 import io.raftmq.client.wire.proto.Failure;
@@ -20,12 +22,15 @@ final class WireCall implements Call {
     private final InboundFrame frame;
     private final Connection connection;
     private final int size;
+    private final ApiCounters counters;
+    private final long arrivedNanos = System.nanoTime();
     private final AtomicBoolean answered = new AtomicBoolean();
     private volatile @Nullable Runnable whenAnswered;
     private @Nullable Object header;
     private @Nullable Parser<?> headerParser;
 
-    WireCall(InboundFrame frame, Connection connection, int size) {
+    WireCall(InboundFrame frame, Connection connection, int size, ApiCounters counters) {
+        this.counters = counters;
         this.frame = frame;
         this.connection = connection;
         this.size = size;
@@ -86,6 +91,7 @@ final class WireCall implements Call {
             lost.run();
             return;
         }
+        count(null);
         int correlation = frame.correlationId();
         boolean silent = frame.isOneWay();
         letGo();
@@ -102,6 +108,7 @@ final class WireCall implements Call {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
+        count(ErrorCode.of(failure.getCode()));
         int correlation = frame.correlationId();
         boolean silent = frame.isOneWay();
         letGo();
@@ -117,6 +124,13 @@ final class WireCall implements Call {
         if (answered.compareAndSet(false, true)) {
             letGo();
             connection.forget(size);
+        }
+    }
+
+    private void count(@Nullable ErrorCode error) {
+        ApiKey api = api();
+        if (api != null) {
+            counters.finished(api, System.nanoTime() - arrivedNanos, error);
         }
     }
 

@@ -7,6 +7,7 @@ import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.metrics.ApiCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.broker.net.RequestMemory;
@@ -33,6 +34,7 @@ public final class RoutedApi implements BrokerApi {
     private final RequestHandler dispatcher;
     private final Forwarder forwarder;
     private final RequestMemory memory;
+    private final ApiCounters counters;
     private final Supplier<MetadataImage> image;
     private final Function<GroupId, @Nullable LeaderHeard> localView;
     private final Consumer<BiConsumer<GroupId, String>> dueChecks;
@@ -44,6 +46,7 @@ public final class RoutedApi implements BrokerApi {
             PeerLinks links,
             Access access,
             RequestMemory memory,
+            ApiCounters counters,
             Supplier<MetadataImage> image,
             Function<GroupId, @Nullable LeaderHeard> localView,
             Consumer<BiConsumer<GroupId, String>> dueChecks) {
@@ -51,6 +54,7 @@ public final class RoutedApi implements BrokerApi {
         this.dispatcher = dispatcher;
         this.forwarder = new Forwarder(links, access);
         this.memory = memory;
+        this.counters = counters;
         this.image = image;
         this.localView = localView;
         this.dueChecks = dueChecks;
@@ -69,7 +73,16 @@ public final class RoutedApi implements BrokerApi {
             return CompletableFuture.failedFuture(new CallFailedException(
                     Failures.of(ErrorCode.BUSY, "the node's request memory is full; retry later", RETRY_WHEN_FULL_MS)));
         }
-        return new RoutedCall<>(this, caller, request, () -> memory.release(size)).start();
+        long begun = System.nanoTime();
+        CompletableFuture<Response<T>> result =
+                new RoutedCall<>(this, caller, request, () -> memory.release(size)).start();
+        var unused = result.whenComplete((response, thrown) -> counters.finished(
+                api,
+                System.nanoTime() - begun,
+                thrown instanceof CallFailedException failed
+                        ? ErrorCode.of(failed.failure().getCode())
+                        : null));
+        return result;
     }
 
     @Override

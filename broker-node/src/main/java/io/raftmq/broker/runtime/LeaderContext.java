@@ -134,6 +134,7 @@ public final class LeaderContext {
             fired.entry().whenSettled(outcome -> {
                 if (outcome == Outcome.APPLIED) {
                     counters.fired(fired.messages(), nowMs() - fired.earliestDueMs());
+                    counted.add(PartitionCounters.Event.TIMER_FIRED, fired.messages());
                 }
             });
         }
@@ -235,7 +236,11 @@ public final class LeaderContext {
     /** Rolls back transactions that nobody decided in time. */
     void expireTransactions(TransactionCounters counters) {
         if (leader().decideExpired(nowMs()) instanceof Decision.Await<Integer> await) {
-            await.entry().whenSettled(outcome -> counters.expired(outcome == Outcome.APPLIED ? await.answer() : 0));
+            await.entry().whenSettled(outcome -> {
+                int expired = outcome == Outcome.APPLIED ? await.answer() : 0;
+                counters.expired(expired);
+                counted.add(PartitionCounters.Event.TRANSACTION_EXPIRED, expired);
+            });
         }
     }
 

@@ -149,6 +149,7 @@ final class PartitionReplica {
 
     /** RocksDB has no room for now. Until it has, this partition does nothing, and the others on its loop go on. */
     private void commitBeside(StateBatch batch, CommittedEntry last, RaftGroup from, Runnable applied) {
+        services.counters().stateStalls.increment();
         from.holdBack(true);
         CompletableFuture<Void> written = CompletableFuture.runAsync(
                 () -> batch.commit(last.index(), last.term()), services.loops().beside());

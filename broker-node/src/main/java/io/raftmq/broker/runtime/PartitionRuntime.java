@@ -6,6 +6,7 @@ import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.LaneCounts;
+import io.raftmq.broker.partition.result.RetryCounts;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ElectionCause;
 import io.raftmq.meta.model.LeaderHeard;
@@ -228,7 +229,9 @@ public final class PartitionRuntime implements GroupListener {
         }
         whileLeading(context -> {
             context.leader().decideOverdue(context.nowMs());
-            counters.retries().add(context.leader().takeCounts());
+            RetryCounts counts = context.leader().takeCounts();
+            counters.retries().add(counts);
+            counts.buriedByGroup.forEach(context.counted()::deadLettered);
             context.leader().takeWarnings().forEach(warning -> LOG.warn("group {}: {}", id, warning));
             status.deadLetters(context.machine().deadLetters().held());
             restedAt = context.leader().isAnythingOutstanding() ? -1 : status.appliedIndex();

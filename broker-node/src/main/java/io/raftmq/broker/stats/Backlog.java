@@ -4,7 +4,8 @@ import io.raftmq.client.wire.proto.GroupStanding;
 
 /**
  * What consumer groups have not consumed. The lag is the sum of the next four, and includes messages that a filter will drop.
- * Groups that commit offsets (stream, broadcast and RocketMQ's classic groups) have only ready messages.
+ * Groups that commit offsets (stream, broadcast and RocketMQ's classic groups) have only ready messages, except that
+ * the delayed messages in a classic group's retry topic are retrying.
  *
  * @param retrying in retry backoff
  * @param fifoWaiting behind earlier messages of their FIFO message group
@@ -25,9 +26,9 @@ public record Backlog(
     public static final Backlog NONE = new Backlog(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** A group that no longer subscribes to the topic has no lag in it, but keeps its dead letters. */
-    public static Backlog of(GroupStanding group, boolean subscribed, long nowMs) {
+    static Backlog of(GroupStanding group, boolean subscribed, long nowMs) {
         if (!subscribed) {
-            return new Backlog(0, 0, 0, 0, 0, 0, group.getDeadLetters(), 0, 0);
+            return ofDeadLetters(group.getDeadLetters());
         }
         return new Backlog(
                 group.getLag(),
@@ -39,6 +40,10 @@ public record Backlog(
                 group.getDeadLetters(),
                 age(group.getOldestUnackedMs(), nowMs),
                 age(group.getOldestReadyMs(), nowMs));
+    }
+
+    static Backlog ofDeadLetters(long count) {
+        return new Backlog(0, 0, 0, 0, 0, 0, count, 0, 0);
     }
 
     static Backlog unread(long messages, long oldestMs, long nowMs) {

@@ -99,7 +99,8 @@ final class LedPartitions {
                 .setBytesIn(counted.in().bytes())
                 .setMessagesOut(counted.out().messages())
                 .setBytesOut(counted.out().bytes());
-        Map<String, PartitionCounters.Flow> delivered = new HashMap<>(counted.outByGroup());
+        Map<String, PartitionCounters.Flow> delivered = new HashMap<>();
+        counted.groups().forEach((name, group) -> delivered.put(name, group.out()));
         for (int i = 0; i < state.getGroupsCount(); i++) {
             PartitionCounters.Flow out = delivered.remove(state.getGroups(i).getGroup());
             if (out != null) {

@@ -1,6 +1,7 @@
 package io.raftmq.broker.stats;
 
 import io.raftmq.broker.metrics.Elections;
+import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.proto.ConnectionCount;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.client.wire.proto.LedPartition;
@@ -13,7 +14,6 @@ import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.Scrubber;
 import java.io.File;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -29,11 +29,13 @@ final class NodeReporter {
 
     private final StatsSources node;
     private final LedPartitions partitions;
+    private final Certificates certificates;
     private final Map<String, IntSupplier> connections;
     private final long startedMs = System.currentTimeMillis();
     private final long startedNanos = System.nanoTime();
 
-    NodeReporter(StatsSources node, Map<String, IntSupplier> connections) {
+    NodeReporter(StatsSources node, Map<String, IntSupplier> connections, Certificates certificates) {
+        this.certificates = certificates;
         this.node = node;
         this.connections = connections;
         partitions = new LedPartitions(node.partitions(), node.counters());
@@ -46,8 +48,8 @@ final class NodeReporter {
         addDisk(report);
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())
-                .setVersion(Objects.requireNonNullElse(
-                        NodeReporter.class.getPackage().getImplementationVersion(), "unknown"))
+                .setVersion(Build.CURRENT.version())
+                .setCertificateExpiryMs(certificates.firstExpiryMs().orElse(0))
                 .setStartedMs(startedMs)
                 .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                 .setHeapUsedBytes(jvm.totalMemory() - jvm.freeMemory())

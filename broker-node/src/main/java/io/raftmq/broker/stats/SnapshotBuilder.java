@@ -65,7 +65,8 @@ final class SnapshotBuilder {
         image.topics().values().forEach(topic -> topics.put(topic.name(), topic(topic)));
         boolean complete = topics.values().stream().allMatch(TopicStats::isComplete);
         SortedMap<String, GroupStats> groups = new TreeMap<>();
-        byGroup.forEach((name, subscriptions) -> groups.put(name, group(name, subscriptions, complete)));
+        byGroup.forEach((name, subscriptions) ->
+                groups.put(name, group(name, subscriptions, topics.get("%DEAD%" + name), complete)));
         List<NodeStats> nodes = image.nodes().values().stream()
                 .map(node -> node(node, reports.get(node.id()), failures))
                 .toList();
@@ -82,19 +83,22 @@ final class SnapshotBuilder {
                 node, report, "", led, led.stream().map(PartitionStats::rates).reduce(Rates.NONE, Rates::plus));
     }
 
-    private GroupStats group(String name, List<SubscriptionStats> topics, boolean clusterComplete) {
+    /** @param deadLetters the topic in which a classic group keeps them */
+    private GroupStats group(
+            String name, List<SubscriptionStats> topics, @Nullable TopicStats deadLetters, boolean clusterComplete) {
         Optional<ConsumerGroup> registration = image.group(name);
         // Only the partitions know which topics pull consumers and readers of dead letters consume.
         boolean topicsKnown = registration
                 .filter(group -> group.subscriptions().keySet().stream().noneMatch(topic -> topic.startsWith("%DLQ%")))
                 .isPresent();
         topics.sort(Comparator.comparing(SubscriptionStats::topic));
+        Backlog dead = Backlog.ofDeadLetters(deadLetters == null ? 0 : deadLetters.messages());
         return new GroupStats(
                 name,
                 registration,
                 List.copyOf(topics),
                 topicsKnown ? topics.stream().allMatch(SubscriptionStats::complete) : clusterComplete,
-                topics.stream().map(SubscriptionStats::backlog).reduce(Backlog.NONE, Backlog::plus),
+                topics.stream().map(SubscriptionStats::backlog).reduce(dead, Backlog::plus),
                 topics.stream().map(SubscriptionStats::rates).reduce(Rates.NONE, Rates::plus));
     }
 
@@ -144,6 +148,12 @@ final class SnapshotBuilder {
             } else if (countsUnstarted && partition.messages() > 0) {
                 backlog = backlog.plus(partition.fromEarliest(nowMs).backlog());
             }
+        }
+        if (topic.name().equals("%RETRY%" + name)) { // RocketMQ's classic groups retry through delayed messages
+            long timers = partitions.stream()
+                    .mapToLong(each -> each.report().getPendingTimers())
+                    .sum();
+            backlog = backlog.plus(new Backlog(timers, 0, 0, timers, 0, 0, 0, 0, 0));
         }
         return new SubscriptionStats(
                 DeadLetterNames.readerOf(name), GroupKeys.topic(name, topic.name()), started, complete, backlog, rates);

@@ -41,6 +41,7 @@ public final class Stats implements AutoCloseable {
     private final Map<String, IntSupplier> connections = new ConcurrentSkipListMap<>();
     private final Map<Integer, ReportSource> sources = new ConcurrentHashMap<>();
     private final History history = new History();
+    private final Certificates certificates;
     private final NodeReporter reporter;
     private final Shared<NodeReport> report;
     private final Shared<ByteBuffer> encodedReport;
@@ -53,7 +54,8 @@ public final class Stats implements AutoCloseable {
 
     public Stats(StatsSources node) {
         this.node = node;
-        reporter = new NodeReporter(node, connections);
+        certificates = new Certificates(node.config());
+        reporter = new NodeReporter(node, connections, certificates);
         report = new Shared<>(() -> CompletableFuture.supplyAsync(reporter::report, thread));
         encodedReport = new Shared<>(() -> report.get(last -> REPORT_MAX_AGE_MS)
                 .thenApplyAsync(built -> ByteBuffer.wrap(built.toByteArray()), thread));
@@ -94,9 +96,17 @@ public final class Stats implements AutoCloseable {
         return history;
     }
 
-    /** This node's current report. */
-    public CompletableFuture<NodeReport> local() {
-        return report.get(last -> 0);
+    /** A snapshot of this node's current report alone: all other nodes and their partitions are missing. */
+    public CompletableFuture<ClusterStats> local() {
+        return report.get(last -> 0)
+                .thenApplyAsync(
+                        own -> new SnapshotBuilder(node.image().get(), Baseline.NONE, nowMs())
+                                .build(Map.of(own.getNodeId(), own), Map.of()),
+                        thread);
+    }
+
+    public Certificates certificates() {
+        return certificates;
     }
 
     /** Serves NODE_STATS. */
@@ -157,8 +167,12 @@ public final class Stats implements AutoCloseable {
             sampleBefore = lastSample;
             lastSample = lastSample.advancedTo(reports.values(), image);
         }
-        long nowMs = System.currentTimeMillis() - node.store().clockOffsetMillis();
-        return new SnapshotBuilder(image, sampleBefore, nowMs).build(reports, failures);
+        return new SnapshotBuilder(image, sampleBefore, nowMs()).build(reports, failures);
+    }
+
+    /** Store times follow the cluster's median clock, so ages do too. */
+    private long nowMs() {
+        return System.currentTimeMillis() - node.store().clockOffsetMillis();
     }
 
     private CompletableFuture<NodeReport> request(Node peer) {

@@ -27,8 +27,8 @@ final class MetricReference {
 
                 Generated from a node's `/metrics`. [Monitoring](../operations/monitoring.md) explains scraping and alerts.
 
-                Values are those of one node, and counters start at 0 when it starts. A metric with the label `group` appears once there
-                is such a group. A histogram has the series `_bucket`, `_count` and `_sum`.
+                Values are those of one node, and counters start at 0 when it starts. A metric with the label `topic` or `group` appears once
+                there is such a topic or group. A histogram has the series `_bucket`, `_count` and `_sum`.
 
                 """);
         page.append(Markdown.header("Metric", "Type", "Labels", "Description"));
@@ -60,6 +60,10 @@ final class MetricReference {
                     .toURL();
             try (Producer producer = node.client().producer()) {
                 producer.send(Message.of("t", new byte[1]));
+                producer.send(Message.builder("t")
+                        .body("later")
+                        .delay(Duration.ofHours(1))
+                        .build());
             }
             try (StreamConsumer consumer = node.client()
                     .streamConsumer(StreamConsumerOptions.builder("g")

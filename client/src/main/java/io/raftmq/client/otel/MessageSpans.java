@@ -1,13 +1,13 @@
 package io.raftmq.client.otel;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.raftmq.client.Message;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
+import io.raftmq.client.Message;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Span names and attributes after OpenTelemetry's messaging conventions, and trace context in message properties. */
 final class MessageSpans {
@@ -46,7 +46,8 @@ final class MessageSpans {
         if (message.properties().containsKey("tracestate")) {
             traced.property("tracestate", ""); // it may belong to another trace
         }
-        W3CTraceContextPropagator.getInstance().inject(context, traced, (unused, key, value) -> traced.property(key, value));
+        W3CTraceContextPropagator.getInstance()
+                .inject(context, traced, (unused, key, value) -> traced.property(key, value));
         return traced.build();
     }
 }

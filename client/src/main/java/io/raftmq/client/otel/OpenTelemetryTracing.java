@@ -1,10 +1,5 @@
 package io.raftmq.client.otel;
 
-import io.raftmq.client.ConsumeResult;
-import io.raftmq.client.ConsumerInterceptor;
-import io.raftmq.client.MessageListener;
-import io.raftmq.client.MessageView;
-import io.raftmq.client.ProducerInterceptor;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -13,6 +8,11 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
+import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.ConsumerInterceptor;
+import io.raftmq.client.MessageListener;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.ProducerInterceptor;
 
 /** Carries trace context from producers to consumers in the W3C properties {@code traceparent} and {@code tracestate}. Thread-safe. */
 public final class OpenTelemetryTracing {
@@ -45,7 +45,9 @@ public final class OpenTelemetryTracing {
     /** Runs a listener inside a span that continues the sender's trace, so that the listener's own spans join it. */
     public MessageListener traced(MessageListener listener) {
         return message -> {
-            Span span = consumerSpan("process", message).setParent(senderContext(message)).startSpan();
+            Span span = consumerSpan("process", message)
+                    .setParent(senderContext(message))
+                    .startSpan();
             try (Scope ignored = span.makeCurrent()) {
                 ConsumeResult result = listener.onMessage(message);
                 if (!ConsumeResult.SUCCESS.equals(result)) {
@@ -53,7 +55,9 @@ public final class OpenTelemetryTracing {
                 }
                 return result;
             } catch (RuntimeException | Error e) {
-                span.recordException(e).setStatus(StatusCode.ERROR).setAttribute("error.type", e.getClass().getName());
+                span.recordException(e)
+                        .setStatus(StatusCode.ERROR)
+                        .setAttribute("error.type", e.getClass().getName());
                 throw e;
             } finally {
                 span.end();

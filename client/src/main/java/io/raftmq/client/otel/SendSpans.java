@@ -1,18 +1,18 @@
 package io.raftmq.client.otel;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.raftmq.client.ProducerInterceptor;
-import io.raftmq.client.RaftMqException;
-import io.raftmq.client.SendReceipt;
-import io.raftmq.client.Message;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
+import io.raftmq.client.Message;
+import io.raftmq.client.ProducerInterceptor;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SendReceipt;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Records a span for each send. Thread-safe. */
 final class SendSpans implements ProducerInterceptor {
@@ -29,7 +29,9 @@ final class SendSpans implements ProducerInterceptor {
     @Override
     public Message beforeSend(Message message) {
         // A message that is forwarded outside any span stays in its trace.
-        Context parent = Span.current().getSpanContext().isValid() ? Context.current() : MessageSpans.extract(message.properties());
+        Context parent = Span.current().getSpanContext().isValid()
+                ? Context.current()
+                : MessageSpans.extract(message.properties());
         Span span = MessageSpans.builder(tracer, "send", message.topic())
                 .setSpanKind(SpanKind.PRODUCER)
                 .setParent(parent)
@@ -46,7 +48,9 @@ final class SendSpans implements ProducerInterceptor {
 
     @Override
     public void afterSend(Message message, @Nullable SendReceipt receipt, @Nullable RaftMqException failure) {
-        Span span = take(Span.fromContext(MessageSpans.extract(message.properties())).getSpanContext().getSpanId());
+        Span span = take(Span.fromContext(MessageSpans.extract(message.properties()))
+                .getSpanContext()
+                .getSpanId());
         if (span == null) {
             return;
         }
@@ -55,7 +59,9 @@ final class SendSpans implements ProducerInterceptor {
                     .setAttribute(MessageSpans.PARTITION, Integer.toString(receipt.partition()));
         }
         if (failure != null) {
-            span.recordException(failure).setStatus(StatusCode.ERROR).setAttribute("error.type", failure.code().name());
+            span.recordException(failure)
+                    .setStatus(StatusCode.ERROR)
+                    .setAttribute("error.type", failure.code().name());
         }
         span.end();
     }
@@ -63,7 +69,9 @@ final class SendSpans implements ProducerInterceptor {
     /** Returns the oldest span if it has to end without an outcome because too many are open. */
     private synchronized Optional<Span> keep(Span span) {
         open.put(span.getSpanContext().getSpanId(), span);
-        return open.size() > MAX_OPEN ? Optional.ofNullable(take(open.keySet().iterator().next())) : Optional.empty();
+        return open.size() > MAX_OPEN
+                ? Optional.ofNullable(take(open.keySet().iterator().next()))
+                : Optional.empty();
     }
 
     private synchronized @Nullable Span take(String spanId) {

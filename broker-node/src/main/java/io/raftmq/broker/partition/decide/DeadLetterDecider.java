@@ -85,6 +85,7 @@ public final class DeadLetterDecider {
             for (Kept place : places.places(group, run.first(), run.end())) {
                 deaths.add(new Death(place, run.attempt(), firstFailed));
                 counts.buried += place.count();
+                counts.buriedByGroup.merge(group.name(), (long) place.count(), Long::sum);
                 addGone(from, place.first(), gone);
                 from = place.end();
             }

@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.result;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /** What a leader has decided of failed messages since it was last asked; plain numbers, for metrics. */
 public final class RetryCounts {
     public long failed;
@@ -9,6 +12,7 @@ public final class RetryCounts {
     public long dropped;
     public long expired;
     public long kept;
+    public final Map<String, Long> buriedByGroup = new HashMap<>();
 
     /** Attempts that a consumer said had failed. */
     public long failed() {
@@ -55,6 +59,8 @@ public final class RetryCounts {
         taken.dropped = dropped;
         taken.expired = expired;
         taken.kept = kept;
+        taken.buriedByGroup.putAll(buriedByGroup);
+        buriedByGroup.clear();
         failed = timedOut = buried = resent = dropped = expired = kept = 0;
         return taken;
     }

@@ -2,6 +2,7 @@ package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -34,13 +35,14 @@ final class CancelTimerHandler implements ApiHandler {
                     leader -> leader.settle(
                             call,
                             leader.leader().decideCancelTimer(request.getHeldId(), access, leader.nowMs()),
-                            this::answer));
+                            cancelled -> answer(cancelled, leader.counted())));
         }
     }
 
-    private CancelTimerResponse answer(Cancelled cancelled) {
+    private CancelTimerResponse answer(Cancelled cancelled, PartitionCounters partition) {
         if (cancelled == Cancelled.NOW) {
             counters.timers().cancelled();
+            partition.add(PartitionCounters.Event.TIMER_CANCELLED, 1);
         }
         return CancelTimerResponse.newBuilder().setCancelled(cancelled.isSo()).build();
     }

@@ -30,7 +30,7 @@ final class EndTransactionHandler implements ApiHandler {
                     call,
                     leader ->
                             leader.settle(call, leader.leader().decideEnd(request, access, leader.nowMs()), results -> {
-                                counters.ended(request, results);
+                                counters.ended(request, results, leader.counted());
                                 return EndTransactionResponse.newBuilder()
                                         .addAllResults(results)
                                         .build();

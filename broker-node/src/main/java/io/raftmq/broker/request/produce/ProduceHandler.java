@@ -14,6 +14,7 @@ import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.KeyedResult;
 import io.raftmq.client.wire.proto.ProduceRequest;
@@ -86,7 +87,7 @@ final class ProduceHandler implements ApiHandler {
                 return;
             }
             leader.settle(call, decision, produced -> {
-                count(leader.counted(), produced, count, bytes);
+                count(leader.counted(), batch.header().kind(), produced, count, bytes);
                 counters.sends().add(monotonicNanos.getAsLong() - arrived);
                 if (request.hasTransaction() && !produced.duplicate()) {
                     counters.transactions().begun(count);
@@ -96,12 +97,12 @@ final class ProduceHandler implements ApiHandler {
         });
     }
 
-    private void count(PartitionCounters partition, Produced produced, int count, int bytes) {
+    private void count(PartitionCounters partition, BatchKind kind, Produced produced, int count, int bytes) {
         if (!produced.duplicate()) {
             int repeated = (int)
                     produced.keyed().stream().filter(Produced.Stored::repeated).count();
             counters.stored(count - repeated, bytes);
-            partition.stored(count - repeated, bytes);
+            partition.stored(kind, count - repeated, bytes);
             counters.repeated(repeated);
         } else {
             counters.repeated(produced.keyed().size());
