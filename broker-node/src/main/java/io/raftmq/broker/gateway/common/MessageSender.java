@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the messages of all gateway clients of this node. A message leaves at once if its event loop has no batch in flight;
- * otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
+ * Stores the messages of all gateway clients of this node. A message leaves at once if no other batch has its event loop's
+ * turn; otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
  * stored once. Queued sends are bounded by the request memory that their callers hold. Thread-safe.
  */
 public final class MessageSender {

@@ -56,7 +56,7 @@ final class SendQueues {
     SendQueues(GatewayServices node, EventLoop loop) {
         this.node = node;
         this.loop = loop;
-        this.turns = new SendTurns(loop);
+        this.turns = new SendTurns(loop, node.loops().all().size() == 1);
     }
 
     /** From any thread. */
@@ -72,6 +72,7 @@ final class SendQueues {
                 loop.execute(() -> sendNext(partition));
             }
             queue.add(pending);
+            turns.arrived();
         });
         return pending.result();
     }
@@ -83,7 +84,7 @@ final class SendQueues {
         } else if (SendBatch.isWorthSendingNow(queue)) {
             var unused = sendBatch(partition, queue);
         } else {
-            turns.take(() -> sendBatch(partition, queue));
+            turns.take(queue::size, () -> sendBatch(partition, queue));
         }
     }
 
