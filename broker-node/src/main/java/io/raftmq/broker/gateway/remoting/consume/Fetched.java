@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.meta.model.Topic;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,8 +19,13 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
     /** No more of a fetch is encoded; a compressed batch can be far larger than the bytes that were requested. */
     private static final int MAX_BYTES = 1 << 20;
 
+    /** @param start the size of the fetch's earlier messages */
     @SuppressWarnings("ArrayRecordComponent")
-    record Encoded(long offset, byte[] bytes) {}
+    record Encoded(long offset, byte[] bytes, int start) {
+        int end() {
+            return start + bytes.length;
+        }
+    }
 
     /** @param lost called for each message that is skipped although another member wants it */
     static Fetched of(
@@ -33,7 +39,7 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
         List<Encoded> messages = new ArrayList<>();
         var progress = new Object() {
             long next = pull.offset();
-            long bytes;
+            int bytes;
             boolean cut;
         };
         StoredRecord.decode(header.getBatchesList(), response.payload(), record -> {
@@ -45,7 +51,7 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
             if (verdict == PullFilter.Verdict.DELIVER) {
                 var place = new StoredMessageWriter.Place(name, topic.uid(), pull.partition(), record.offset(), false);
                 byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
-                messages.add(new Encoded(record.offset(), encoded));
+                messages.add(new Encoded(record.offset(), encoded, progress.bytes));
                 progress.bytes += encoded.length;
             } else if (verdict == PullFilter.Verdict.LOSE) {
                 lost.run();
@@ -60,14 +66,9 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
 
     /** How many messages fit a response; at least one if there is any. */
     int fitting(int maxMessages, int maxBytes) {
-        int count = 0;
-        long bytes = 0;
-        while (count < Math.min(maxMessages, messages.size())) {
-            bytes += messages.get(count).bytes().length;
-            if (count > 0 && bytes > maxBytes) {
-                break;
-            }
-            count++;
+        int count = Math.min(maxMessages, messages.size());
+        while (count > 1 && bytes(count) > maxBytes) {
+            count--;
         }
         return count;
     }
@@ -78,11 +79,26 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
                 : new Fetched(messages.subList(0, count), messages.get(count).offset(), minOffset, maxOffset);
     }
 
+    /** A view, which keeps the earlier messages in memory too. */
     Fetched after(int count) {
-        return new Fetched(List.copyOf(messages.subList(count, messages.size())), nextOffset, minOffset, maxOffset);
+        return new Fetched(messages.subList(count, messages.size()), nextOffset, minOffset, maxOffset);
     }
 
-    long bytes() {
-        return messages.stream().mapToLong(message -> message.bytes().length).sum();
+    /** The size of the whole fetch up to the last of these messages. */
+    long retainedBytes() {
+        return messages.isEmpty() ? 0 : messages.get(messages.size() - 1).end();
+    }
+
+    /** The messages as the body of a response. */
+    byte[] body() {
+        ByteBuffer body = ByteBuffer.allocate(bytes(messages.size()));
+        for (int i = 0; i < messages.size(); i++) {
+            body.put(messages.get(i).bytes());
+        }
+        return body.array();
+    }
+
+    private int bytes(int count) {
+        return count == 0 ? 0 : messages.get(count - 1).end() - messages.get(0).start();
     }
 }

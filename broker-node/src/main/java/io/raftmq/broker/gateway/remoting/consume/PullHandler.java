@@ -9,7 +9,6 @@ import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
@@ -283,7 +282,6 @@ final class PullHandler implements CommandHandler {
                         "nextBeginOffset", Long.toString(fetched.nextOffset()),
                         "minOffset", Long.toString(fetched.minOffset()),
                         "maxOffset", Long.toString(fetched.maxOffset())))
-                .withBody(StoredMessageWriter.concat(
-                        fetched.messages().stream().map(Fetched.Encoded::bytes).toList()));
+                .withBody(fetched.body());
     }
 }

@@ -30,7 +30,7 @@ final class ReadAhead {
     record Entry(Fetched rest, long bytes, long fetchedNanos) {}
 
     synchronized void put(Key key, Fetched rest, long fetchedNanos) {
-        Entry entry = new Entry(rest, rest.bytes(), fetchedNanos);
+        Entry entry = new Entry(rest, rest.retainedBytes(), fetchedNanos);
         Entry replaced = entries.put(key, entry);
         bytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
         evict();
