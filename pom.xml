@@ -19,6 +19,7 @@
     <module>client</module>
     <module>meta</module>
     <module>broker-node</module>
+    <module>broker-node/embedded</module>
     <module>chaos-tests</module>
     <module>deploy</module>
   </modules>
@@ -147,6 +148,11 @@
         <artifactId>broker-node</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>raftmq-embedded</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.raftmq</groupId>

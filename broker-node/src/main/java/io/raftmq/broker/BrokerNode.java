@@ -126,6 +126,11 @@ public final class BrokerNode implements AutoCloseable {
         closing.close();
     }
 
+    /** Stops without transferring leadership. */
+    void abort() {
+        closing.abort();
+    }
+
     private void startIn(DataDirectory directory)
             throws IdentityException, NotTakenException, IOException, InterruptedException {
         NodeAssembly assembly = new NodeAssembly(config, directory, closing);

@@ -10,6 +10,7 @@ final class ClosingOrder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClosingOrder.class);
 
     private final Deque<Step> opened = new ArrayDeque<>();
+    private volatile boolean aborted;
 
     /** How one thing is closed. */
     @FunctionalInterface
@@ -26,6 +27,20 @@ final class ClosingOrder implements AutoCloseable {
     synchronized <T> T add(T thing, Closer<T> closer) {
         opened.push(new Step(thing.getClass().getSimpleName(), () -> closer.close(thing)));
         return thing;
+    }
+
+    /** Adds a step that releases no resource, and that {@link #abort} skips. */
+    <T> void addGraceful(T thing, Closer<T> closer) {
+        add(thing, same -> {
+            if (!aborted) {
+                closer.close(same);
+            }
+        });
+    }
+
+    void abort() {
+        aborted = true;
+        close();
     }
 
     @Override

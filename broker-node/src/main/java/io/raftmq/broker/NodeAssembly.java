@@ -285,7 +285,7 @@ final class NodeAssembly {
                                 hosting.services(),
                                 List.of(network.server()::clients, rocketMq == null ? List::of : rocketMq::clients)))));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
-        closing.add(Handover.of(config, store, partitions), Handover::handOver);
+        closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         hosting.view().stats().start();
         if (rocketMq != null) {
             hosting.view()

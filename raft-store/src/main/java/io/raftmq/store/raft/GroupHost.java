@@ -240,8 +240,11 @@ public final class GroupHost implements AutoCloseable {
         stops.forEach(CompletableFuture::join);
         resources.transport().close();
         resources.pool().shutdown();
-        resources.state().close();
-        resources.commitLog().close();
+        try {
+            resources.state().close();
+        } finally {
+            resources.commitLog().close();
+        }
     }
 
     private HostedGroup make(GroupOptions options, GroupListener listener) {

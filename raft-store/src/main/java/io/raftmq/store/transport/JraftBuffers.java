@@ -11,10 +11,18 @@ final class JraftBuffers {
 
     private JraftBuffers() {}
 
-    /** To be called before JRaft is used; an operator's own value stands. */
-    static void keepNone() {
-        if (System.getProperty(KEPT) == null) {
-            System.setProperty(KEPT, "0");
+    /** To be called before JRaft is used; an operator's own value stands. The property is set only while JRaft reads it. */
+    static synchronized void keepNone() {
+        if (System.getProperty(KEPT) != null) {
+            return;
+        }
+        System.setProperty(KEPT, "0");
+        try {
+            Class.forName("com.alipay.sofa.jraft.util.Recyclers");
+        } catch (ClassNotFoundException ignored) {
+            // JraftHooks reports a missing class, with the remedy.
+        } finally {
+            System.clearProperty(KEPT);
         }
     }
 }
