@@ -102,8 +102,9 @@
             </goals>
             <configuration>
               <skip>${prebuilt}</skip>
-              <target>
-                <exec executable="git" outputproperty="git.commit" errorproperty="git.error" failifexecutionfails="false">
+              <target xmlns:if="ant:if">
+                <available file="${project.basedir}/../.git" property="git.present" />
+                <exec if:set="git.present" executable="git" outputproperty="git.commit" errorproperty="git.error" failifexecutionfails="false">
                   <arg value="--git-dir=${project.basedir}/../.git" />
                   <arg line="rev-parse --verify --short=12 HEAD" />
                 </exec>
