@@ -15,6 +15,7 @@
   <modules>
     <module>client-5</module>
     <module>client-4</module>
+    <module>grpc</module>
     <module>spring-parent</module>
     <module>spring</module>
     <module>spring-stream</module>

@@ -3,7 +3,7 @@
 # In DIR:  cluster.conf   the number of nodes and the base port
 #          nN.pid         process id of node N, while it is thought to run
 #          nN.log         what node N printed
-#          nN/            node N's configuration (node.properties), data (data/) and last name server address (namesrv)
+#          nN/            node N's configuration (node.properties), data (data/) and last gateway addresses (namesrv, grpc)
 
 HOST=127.0.0.1
 
@@ -14,6 +14,7 @@ http_port() { echo $((BASE_PORT + 20 + $1)); }
 # ports are never another cluster's client, Raft or HTTP ports. Beyond the last port, 0 takes a free one.
 namesrv_port() { echo $((BASE_PORT + 165 + $1 > 65535 ? 0 : BASE_PORT + 165 + $1)); }
 rocketmq_broker_port() { echo $((BASE_PORT + 175 + $1 > 65535 ? 0 : BASE_PORT + 175 + $1)); }
+grpc_port() { echo $((BASE_PORT + 185 + $1 > 65535 ? 0 : BASE_PORT + 185 + $1)); }
 
 config_file() { echo "$DIR/n$1/node.properties"; }
 
@@ -44,6 +45,7 @@ node_settings() {
   echo "http.port=$(http_port "$1")"
   echo "rocketmq.namesrv.port=$(namesrv_port "$1")"
   echo "rocketmq.broker.port=$(rocketmq_broker_port "$1")"
+  echo "grpc.port=$(grpc_port "$1")"
   echo "rocketmq.port-fallback=true"
   # Small segments: a local cluster shares one disk among all its nodes.
   echo "log.segment.bytes=128MiB"
@@ -122,24 +124,24 @@ status_head() {
   echo "$line"
 }
 
-# Prints node N's name server address for RocketMQ clients; nothing if it has none. A setting or a port in use may have changed
-# it, so a running node is asked. For any other it is the last one used.
-namesrv_address() {
-  local pid pattern='"namesrv":("([^"]*)"|null)'
+# Prints node N's address of the kind KIND (namesrv or grpc) for RocketMQ clients; nothing if it has none. A setting or a port in
+# use may have changed it, so a running node is asked. For any other it is the last one used.
+gateway_address() {
+  local pid pattern="\"$2\""':("([^"]*)"|null)'
   if pid=$(node_pid "$1") && ! is_paused "$pid" && [[ $(status_head "$1") =~ $pattern ]]; then
     echo "${BASH_REMATCH[2]}"
-  elif [ -r "$DIR/n$1/namesrv" ]; then
-    cat "$DIR/n$1/namesrv"
-  elif [ "$(namesrv_port "$1")" -ne 0 ]; then
-    echo "$HOST:$(namesrv_port "$1")"
+  elif [ -r "$DIR/n$1/$2" ]; then
+    cat "$DIR/n$1/$2"
+  elif [ "$("$2_port" "$1")" -ne 0 ]; then
+    echo "$HOST:$("$2_port" "$1")"
   fi
 }
 
-# host:port;... of all name servers, as RocketMQ clients take them.
-name_servers() {
+# host:port;... of all addresses of the kind KIND, as RocketMQ clients take them.
+gateway_addresses() {
   local list= n address
   for ((n = 1; n <= NODES; n++)); do
-    address=$(namesrv_address "$n")
+    address=$(gateway_address "$n" "$1")
     [ -z "$address" ] || list+=${list:+;}$address
   done
   echo "$list"
@@ -206,9 +208,11 @@ the full log is in $DIR/n$1.log"
     fi
     sleep 0.1
   done
-  address=$(namesrv_address "$1")
+  address=$(gateway_address "$1" namesrv)
   mkdir -p "$DIR/n$1"
   echo "$address" >"$DIR/n$1/namesrv"
+  address=$(gateway_address "$1" grpc)
+  echo "$address" >"$DIR/n$1/grpc"
 }
 
 show_log() { tail -n 25 "$DIR/n$1.log" >&2 2>/dev/null || true; }

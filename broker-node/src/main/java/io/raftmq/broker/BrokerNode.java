@@ -5,6 +5,7 @@ import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.http.Router;
 import io.raftmq.broker.identity.DataDirectory;
@@ -108,6 +109,11 @@ public final class BrokerNode implements AutoCloseable {
     /** The name server address for RocketMQ clients, as host:port; empty if the gateway is off. */
     public Optional<String> rocketMqAddress() {
         return Optional.ofNullable(serving().rocketMq()).map(RemotingGateway::nameServerAddress);
+    }
+
+    /** The endpoint for RocketMQ 5's gRPC clients, as host:port; empty if {@code grpc.port} is off. */
+    public Optional<String> grpcAddress() {
+        return view().grpc().get().map(GrpcGateway::address);
     }
 
     /** Null if the gateway is off. */

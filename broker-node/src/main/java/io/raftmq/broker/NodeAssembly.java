@@ -15,6 +15,7 @@ import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.FileSystemSpace;
@@ -72,6 +73,7 @@ final class NodeAssembly {
     private final DataDirectory directory;
     private final ClosingOrder closing;
     private volatile Optional<RemotingGateway> startedGateway = Optional.empty();
+    private volatile Optional<GrpcGateway> startedGrpc = Optional.empty();
 
     /** The client port and the links to other nodes. They exist before the node has joined a cluster. */
     record Network(
@@ -212,7 +214,8 @@ final class NodeAssembly {
                         disk,
                         stats,
                         agent::epoch,
-                        () -> startedGateway));
+                        () -> startedGateway,
+                        () -> startedGrpc));
     }
 
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
@@ -283,7 +286,12 @@ final class NodeAssembly {
                         ApiKey.LIST_CLIENTS,
                         new ListClientsHandler(
                                 hosting.services(),
-                                List.of(network.server()::clients, rocketMq == null ? List::of : rocketMq::clients)))));
+                                List.of(
+                                        network.server()::clients,
+                                        rocketMq == null ? List::of : rocketMq::clients,
+                                        () -> startedGrpc
+                                                .map(grpc -> grpc.clients())
+                                                .orElse(List.of()))))));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         hosting.view().stats().start();
@@ -297,6 +305,11 @@ final class NodeAssembly {
             peers.register(GatewayRequest.KindCase.TRAFFIC, traffic::serve);
             closing.add(rocketMq).start();
             startedGateway = Optional.of(rocketMq);
+        }
+        if (config.rocketMq().grpcPort() >= 0) {
+            GrpcGateway grpc = closing.add(new GrpcGateway(services));
+            hosting.view().stats().countConnections("grpc", grpc.counters().connections()::get);
+            startedGrpc = Optional.of(grpc);
         }
         return new Serving(api, rocketMq);
     }

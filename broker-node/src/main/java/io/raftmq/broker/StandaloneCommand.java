@@ -29,6 +29,7 @@ final class StandaloneCommand implements Callable<Integer> {
     private static final int DEFAULT_PORT = 9711;
     private static final int USUAL_NAMESRV_PORT = 9876;
     private static final int USUAL_BROKER_PORT = 10_911;
+    private static final int USUAL_GRPC_PORT = 8081;
 
     @Spec
     private CommandSpec spec;
@@ -56,6 +57,14 @@ final class StandaloneCommand implements Callable<Integer> {
                             + "use is replaced by a free one.")
     private @Nullable Integer nameServerPort;
 
+    @Option(
+            names = "--grpc-port",
+            paramLabel = "PORT",
+            description =
+                    "Port for RocketMQ 5's gRPC clients; -1 turns it off, 0 takes a free port. Default 8081, or 0 with "
+                            + "another --port. A port that is in use is replaced by a free one.")
+    private @Nullable Integer grpcPort;
+
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
@@ -82,15 +91,24 @@ final class StandaloneCommand implements Callable<Integer> {
         int nameServer = nameServerPort != null ? nameServerPort : port == DEFAULT_PORT ? USUAL_NAMESRV_PORT : 0;
         return LoadedConfig.of(
                 Map.of(
-                        "node.id", "1",
-                        "data.dir", directory.toString(),
-                        "client.port", Integer.toString(port),
-                        "raft.port", Integer.toString(port + 1),
-                        "http.port", Integer.toString(port + 2),
-                        "rocketmq.namesrv.port", Integer.toString(nameServer),
+                        "node.id",
+                        "1",
+                        "data.dir",
+                        directory.toString(),
+                        "client.port",
+                        Integer.toString(port),
+                        "raft.port",
+                        Integer.toString(port + 1),
+                        "http.port",
+                        Integer.toString(port + 2),
+                        "rocketmq.namesrv.port",
+                        Integer.toString(nameServer),
                         "rocketmq.broker.port",
-                                Integer.toString(nameServer == USUAL_NAMESRV_PORT ? USUAL_BROKER_PORT : 0),
-                        "rocketmq.port-fallback", "true"),
+                        Integer.toString(nameServer == USUAL_NAMESRV_PORT ? USUAL_BROKER_PORT : 0),
+                        "grpc.port",
+                        Integer.toString(grpcPort != null ? grpcPort : port == DEFAULT_PORT ? USUAL_GRPC_PORT : 0),
+                        "rocketmq.port-fallback",
+                        "true"),
                 environment);
     }
 
@@ -99,20 +117,26 @@ final class StandaloneCommand implements Callable<Integer> {
         BrokerConfig config = node.view().config();
         String bootstrap = config.advertisedHost() + ":" + node.clientPort();
         List<String> lines = new ArrayList<>(List.of("RaftMQ is ready: bootstrap " + bootstrap));
-        String nameServer = node.rocketMqAddress().orElse(null);
-        if (nameServer == null) {
-            return lines;
-        }
-        int wanted = config.rocketMq().nameServerPort();
-        boolean moved = wanted > 0 && !nameServer.endsWith(":" + wanted);
-        lines.add("RocketMQ name server: " + nameServer + (moved ? " (port " + wanted + " is in use)" : ""));
+        node.rocketMqAddress()
+                .ifPresent(address -> lines.add("RocketMQ name server: "
+                        + shown(address, config.rocketMq().nameServerPort())));
+        node.grpcAddress()
+                .ifPresent(address -> lines.add("RocketMQ gRPC endpoint: "
+                        + shown(address, config.rocketMq().grpcPort())));
         int level = node.view().meta().image().featureLevel();
-        if (level < FeatureLevel.INTEGRITY) {
+        if (level < FeatureLevel.INTEGRITY
+                && (node.rocketMqAddress().isPresent() || node.grpcAddress().isPresent())) {
             lines.add("RocketMQ clients are refused for now: the data in " + config.dataDir() + " is at feature level "
                     + level + ", and they need " + FeatureLevel.INTEGRITY + ".");
             lines.add("To raise it (older releases then cannot open the data): raftmq --bootstrap " + bootstrap
                     + " cluster alter --feature-level " + FeatureLevel.INTEGRITY);
         }
         return lines;
+    }
+
+    private static String shown(String address, int wantedPort) {
+        return wantedPort > 0 && !address.endsWith(":" + wantedPort)
+                ? address + " (port " + wantedPort + " is in use)"
+                : address;
     }
 }

@@ -31,6 +31,12 @@ class StandalonePortsTest {
         assertThat(ports.brokerPort()).isEqualTo(broker);
     }
 
+    @ParameterizedTest
+    @CsvSource({"--dir d, 8081", "--port 9811, 0", "--grpc-port -1, -1"})
+    void onlyTheDefaultNodeTakesTheUsualGrpcPort(String arguments, int port) throws Exception {
+        assertThat(config(Map.of(), arguments.split(" ")).rocketMq().grpcPort()).isEqualTo(port);
+    }
+
     @Test
     @Tag("cluster")
     void startsThoughThePortIsInUseAndSaysWhatOldDataNeeds(@TempDir Path dir) throws Exception {
@@ -41,14 +47,21 @@ class StandalonePortsTest {
                 "RAFTMQ_RAFT_PORT", "" + Nodes.freePort(),
                 "RAFTMQ_LOG_SEGMENT_BYTES", "16MiB");
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                BrokerNode node = Nodes.start(
-                        config(environment, "--dir", dir.toString(), "--namesrv-port", "" + taken.getLocalPort()))) {
+                BrokerNode node = Nodes.start(config(
+                        environment,
+                        "--dir",
+                        dir.toString(),
+                        "--namesrv-port",
+                        "" + taken.getLocalPort(),
+                        "--grpc-port",
+                        "" + taken.getLocalPort()))) {
             Nodes.await("ready", () -> node.view().notReadyBecause().isEmpty());
 
             assertThat(String.join("\n", StandaloneCommand.summary(node)))
                     .contains(
                             "name server: " + node.rocketMqAddress().orElseThrow() + " (port " + taken.getLocalPort()
                                     + " is in use)",
+                            "gRPC endpoint: " + node.grpcAddress().orElseThrow() + " (port ",
                             "is at feature level 2",
                             ":" + node.clientPort() + " cluster alter --feature-level 3");
         }

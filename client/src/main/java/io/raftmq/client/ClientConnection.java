@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A client that is connected to a node. A client that uses several nodes appears once for each.
  *
- * @param protocol {@code native} or {@code rocketmq}
+ * @param protocol {@code native}, {@code rocketmq} or {@code grpc}
  * @param address the {@code host:port} that it connects from
  * @param clientId the id that it gave itself
  * @param user the authenticated user, or empty

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -74,9 +75,12 @@ public final class EventLoops implements AutoCloseable {
 
     /** Returns a server bootstrap that spreads connections over the loops. */
     public ServerBootstrap listening() {
-        return new ServerBootstrap()
-                .group(loops)
-                .channel(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+        return new ServerBootstrap().group(loops).channel(serverChannelType());
+    }
+
+    /** Returns the type of listening socket that these loops can serve. */
+    public Class<? extends ServerChannel> serverChannelType() {
+        return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
     /** Returns a client bootstrap on {@code loop}. Host names are resolved off the loops, for each connection. */

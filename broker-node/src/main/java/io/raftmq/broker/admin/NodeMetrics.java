@@ -161,6 +161,7 @@ final class NodeMetrics implements AutoCloseable {
         RetryMetrics.register(registry, node);
         ReplicaMetrics.register(registry, node);
         RocketMqMetrics.register(registry, node);
+        GrpcMetrics.register(registry, node);
         gauge(
                 "raftmq.net.connections",
                 "Open connections",

@@ -2,6 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.PartitionHost;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  *
  * @param epoch of this process's registration; 0 while it has none
  * @param rocketMq empty while the gateway is off or has not started
+ * @param grpc likewise
  */
 public record NodeView(
         BrokerConfig config,
@@ -39,7 +41,8 @@ public record NodeView(
         DiskWatch disk,
         Stats stats,
         LongSupplier epoch,
-        Supplier<Optional<RemotingGateway>> rocketMq) {
+        Supplier<Optional<RemotingGateway>> rocketMq,
+        Supplier<Optional<GrpcGateway>> grpc) {
 
     /** What still stands between this node and serving; empty when it is ready. */
     public List<String> notReadyBecause() {
@@ -61,6 +64,9 @@ public record NodeView(
         }
         if (config.rocketMq().isOn() && rocketMq.get().isEmpty()) {
             reasons.add("the ports for RocketMQ clients are not open yet");
+        }
+        if (config.rocketMq().grpcPort() >= 0 && grpc.get().isEmpty()) {
+            reasons.add("the port for gRPC clients is not open yet");
         }
         long leaderless = leaderless();
         if (leaderless > 0) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.admin;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.Build;
@@ -17,7 +18,8 @@ import java.util.Optional;
  *
  * <pre>
  * {"id":1, "pid":123, "cluster":"...", "ready":true, "client":"127.0.0.1:9711", "raft":"127.0.0.1:9712",
- *  "namesrv":"127.0.0.1:9876", "rocketmq_broker":"127.0.0.1:10911", "feature_level":3, "version":"0.1.0+3fcdf6271a2b",
+ *  "namesrv":"127.0.0.1:9876", "rocketmq_broker":"127.0.0.1:10911", "grpc":"127.0.0.1:8081",
+ *  "feature_level":3, "version":"0.1.0+3fcdf6271a2b",
  *  "metadata":{"index":17,"leader":2}, "disk_used_percent":41,
  *  "partitions":[{"topic":"t","uid":1,"partition":0,"leading":true,"term":3,"applied":12}],
  *  "quarantined":[{"group":"g1-2","why":"..."}]}
@@ -42,6 +44,7 @@ final class StatusJson {
         status.put("namesrv", rocketMq.map(RemotingGateway::nameServerAddress).orElse(null));
         status.put(
                 "rocketmq_broker", rocketMq.map(RemotingGateway::brokerAddress).orElse(null));
+        status.put("grpc", node.grpc().get().map(GrpcGateway::address).orElse(null));
         status.put("feature_level", image.featureLevel());
         status.put("version", Build.CURRENT.fullVersion());
         status.putObject("metadata")

@@ -115,11 +115,12 @@ public record BrokerConfig(
     }
 
     /**
-     * The gateway for RocketMQ's classic clients.
+     * The gateways for RocketMQ's classic and gRPC clients.
      *
-     * @param nameServerPort -1 if the gateway is off
+     * @param nameServerPort -1 if the classic gateway is off
      * @param sharedAddress host:port, or empty
      * @param metrics whether metrics also appear under RocketMQ's names
+     * @param grpcPort -1 if the gRPC gateway is off
      */
     public record RocketMq(
             int nameServerPort,
@@ -131,7 +132,8 @@ public record BrokerConfig(
             int maxPullMessages,
             Duration transactionCheckInterval,
             Duration drainTime,
-            boolean metrics) {
+            boolean metrics,
+            int grpcPort) {
         public boolean isOn() {
             return nameServerPort >= 0;
         }

@@ -23,7 +23,8 @@ final class RocketMqSettings {
                 values.integer(Setting.ROCKETMQ_MAX_PULL_MESSAGES),
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_TRANSACTION_CHECK_INTERVAL)),
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_DRAIN_TIME)),
-                values.flag(Setting.ROCKETMQ_METRICS));
+                values.flag(Setting.ROCKETMQ_METRICS),
+                values.integer(Setting.GRPC_PORT));
         Matcher address = ADDRESS.matcher(settings.sharedAddress());
         if (!settings.sharedAddress().isEmpty()
                 && (!address.matches() || Integer.parseInt(address.group(1)) > MAX_PORT)) {

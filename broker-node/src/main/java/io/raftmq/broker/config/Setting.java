@@ -176,7 +176,7 @@ public enum Setting {
             "rocketmq.port-fallback",
             ValueKind.BOOLEAN,
             "false",
-            "If a RocketMQ port is in use, log a warning and take a free port instead of failing the start."),
+            "If a RocketMQ port or grpc.port is in use, log a warning and take a free port instead of failing the start."),
     ROCKETMQ_CLUSTER_NAME(
             "rocketmq.cluster-name",
             ValueKind.TEXT,
@@ -218,6 +218,14 @@ public enum Setting {
             0,
             600_000,
             "How long a stopping node keeps serving connected RocketMQ clients after leaving the routes. 35s covers their default route refresh."),
+    GRPC_PORT(
+            "grpc.port",
+            ValueKind.INTEGER,
+            "-1",
+            -1,
+            65_535,
+            "Port for RocketMQ 5's gRPC clients, usually 8081; TLS and plaintext. -1 turns it off; 0 takes a free port."),
+
     CLUSTER_INITIAL(
             "cluster.initial",
             ValueKind.NODES,

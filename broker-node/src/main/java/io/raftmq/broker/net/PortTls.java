@@ -1,7 +1,9 @@
 package io.raftmq.broker.net;
 
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.config.BrokerConfig;
@@ -9,6 +11,7 @@ import io.raftmq.client.wire.tls.RenewedIdentity;
 import io.raftmq.client.wire.tls.TlsSide;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -77,8 +80,15 @@ public final class PortTls implements AutoCloseable {
     }
 
     /** Whether some who connect speak TLS, so that nothing can be said to them before they have spoken. */
-    boolean isOn() {
+    public boolean isOn() {
         return taken != null;
+    }
+
+    /** For a protocol that detects TLS itself. The {@code fallback} is needed, and used, only if TLS is off. */
+    public SslHandler newServerHandler(@Nullable SslContext fallback) {
+        return taken != null
+                ? taken.taken(handshakes, PATIENCE)
+                : Objects.requireNonNull(fallback).newHandler(PooledByteBufAllocator.DEFAULT, handshakes);
     }
 
     /** Guards a connection that was taken; costs nothing until its first byte is there. */

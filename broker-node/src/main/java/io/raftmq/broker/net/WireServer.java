@@ -84,6 +84,20 @@ public final class WireServer implements AutoCloseable {
         return other;
     }
 
+    /** Counts a connection of a protocol that has its own listener until it closes. Returns false if it exceeds a limit. */
+    public boolean admit(Channel channel, InetAddress address) {
+        if (!limits.admit(address, any -> false).granted()) {
+            counters.refused.increment();
+            return false;
+        }
+        channel.closeFuture().addListener(closed -> limits.leave(address));
+        return true;
+    }
+
+    public PortTls tls() {
+        return tls;
+    }
+
     /** The port it listens on. */
     public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();

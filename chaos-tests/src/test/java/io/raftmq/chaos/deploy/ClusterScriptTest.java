@@ -46,6 +46,7 @@ class ClusterScriptTest {
         assertThat(second.path("raft").asText()).isEqualTo("127.0.0.1:21012");
         assertThat(second.path("http").asText()).isEqualTo("127.0.0.1:21022");
         assertThat(second.path("namesrv").asText()).isEqualTo("127.0.0.1:21167");
+        assertThat(second.path("grpc").asText()).isEqualTo("127.0.0.1:21187");
         assertThat(status.path("partitions").isArray()).isTrue();
     }
 

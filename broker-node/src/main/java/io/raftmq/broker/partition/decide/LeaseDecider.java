@@ -106,7 +106,12 @@ final class LeaseDecider {
         List<Integer> results = new ArrayList<>();
         List<Run> held = new ArrayList<>();
         for (AckRun run : request.getRunsList()) {
-            results.add(change(group, run, wish, held));
+            int before = held.size();
+            int result = change(group, run, wish, held);
+            if (wish == Wish.RENEW && request.getRenewRest()) {
+                result = held.size() > before ? DONE : ErrorCode.LEASE_EXPIRED.id();
+            }
+            results.add(result);
         }
         List<Run> changed = once(held);
         if (changed.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.meta.model.MetadataImage;

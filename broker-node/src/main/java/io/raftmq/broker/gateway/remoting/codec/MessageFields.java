@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
+import io.raftmq.broker.gateway.common.MessageIds;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
@@ -36,10 +37,6 @@ public final class MessageFields {
         1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
     };
     private static final long FAR_AHEAD = Long.MAX_VALUE / 4_000;
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
-    /** Tools first try any id as an offset id and connect to the port in its bytes 4 to 7. This bit makes the port invalid. */
-    private static final long NO_PORT = 1L << 31;
 
     private MessageFields() {}
 
@@ -154,7 +151,7 @@ public final class MessageFields {
     public static Map<String, String> toProperties(MessageRecord message, long topicUid, int partition, long offset) {
         Map<String, String> properties = new LinkedHashMap<>();
         String uniqueId = message.uniqueId();
-        properties.put(UNIQ_KEY, uniqueId != null ? uniqueId : placeAsUniqueKey(topicUid, partition, offset));
+        properties.put(UNIQ_KEY, uniqueId != null ? uniqueId : MessageIds.ofPlace(topicUid, partition, offset));
         if (message.tag() != null) {
             properties.put(TAGS, message.tag());
         }
@@ -178,16 +175,11 @@ public final class MessageFields {
     /** The offset id of the message that a made-up unique key names in a topic; null for any other key. */
     public static @Nullable OffsetId placeOfUniqueKey(String key, long topicUid) {
         if (key.length() != 32
-                || !key.startsWith(HEX.toHexDigits(topicUid ^ NO_PORT))
+                || !key.startsWith(MessageIds.prefix(topicUid))
                 || !key.chars().allMatch(HexFormat::isHexDigit)) {
             return null;
         }
         return OffsetId.of(
                 topicUid, HexFormat.fromHexDigits(key, 16, 20), HexFormat.fromHexDigitsToLong(key, 20, 32), false);
-    }
-
-    /** The id of a native message that has none: 8 bytes topic uid, 2 partition, 6 offset. */
-    private static String placeAsUniqueKey(long topicUid, int partition, long offset) {
-        return HEX.toHexDigits(topicUid ^ NO_PORT) + HEX.toHexDigits((short) partition) + HEX.toHexDigits(offset, 12);
     }
 }

@@ -2,8 +2,8 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.meta.model.Topic;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.netty.channel.EventLoop;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

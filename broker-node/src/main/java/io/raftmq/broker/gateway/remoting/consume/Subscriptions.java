@@ -2,10 +2,10 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.time.Duration;

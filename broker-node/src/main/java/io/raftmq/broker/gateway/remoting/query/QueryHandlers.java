@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.query;
 
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
@@ -7,7 +8,6 @@ import io.raftmq.broker.gateway.remoting.codec.OffsetId;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.lookup.MessageLookup;
 import io.raftmq.broker.gateway.remoting.route.Routes;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.gateway.remoting.route;
 
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.meta.model.Topic;

@@ -1,8 +1,9 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.gateway.common.CheckTerms;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.OffsetId;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,7 @@ final class HalfMessages {
 
     private static final String IMMUNITY = "CHECK_IMMUNITY_TIME_IN_SECONDS";
     private static final long MAX_IMMUNITY_SECONDS = Duration.ofHours(20).toSeconds();
-    private static final long CHECK_FOR_MS = Duration.ofHours(4).toMillis();
-    private static final long MIN_FIRST_CHECK_MS = 100;
+
     private static final int PREPARED = 4;
     private static final int TRANSACTION_BITS = 12;
 
@@ -34,22 +34,14 @@ final class HalfMessages {
             return null;
         }
         long firstCheckMs = firstCheckMs(header.properties().get(IMMUNITY), checkInterval.toMillis());
-        return TransactionTerms.newBuilder()
-                .setProducerGroup(header.producerGroup())
-                .setFirstCheckMs(firstCheckMs)
-                .setCheckIntervalMs(checkInterval.toMillis())
-                .setMaxCheckIntervalMs(checkInterval.toMillis())
-                .setTimeoutMs(firstCheckMs + CHECK_FOR_MS)
-                .build();
+        return CheckTerms.of(header.producerGroup(), firstCheckMs, checkInterval);
     }
 
     /** As in RocketMQ, a value that is negative or not a number means the default. */
     private static long firstCheckMs(@Nullable String immunity, long defaultMs) {
         try {
             long seconds = immunity == null ? -1 : Long.parseLong(immunity);
-            return seconds < 0
-                    ? defaultMs
-                    : Math.max(MIN_FIRST_CHECK_MS, Math.min(seconds, MAX_IMMUNITY_SECONDS) * 1_000);
+            return seconds < 0 ? defaultMs : Math.min(seconds, MAX_IMMUNITY_SECONDS) * 1_000;
         } catch (NumberFormatException e) {
             return defaultMs;
         }

@@ -1,10 +1,10 @@
 package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.PropertyText;
-import io.raftmq.broker.gateway.remoting.codec.TopicNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

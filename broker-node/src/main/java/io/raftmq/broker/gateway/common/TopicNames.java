@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.codec;
+package io.raftmq.broker.gateway.common;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,0 +1,135 @@
+package io.raftmq.broker.gateway.grpc;
+
+import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.consume.GroupMember;
+import io.raftmq.broker.gateway.grpc.proto.ClientType;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.HeartbeatRequest;
+import io.raftmq.broker.gateway.grpc.proto.NotifyClientTerminationRequest;
+import io.raftmq.broker.gateway.grpc.proto.Settings;
+import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.proto.SubscriptionEntry;
+import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.broker.gateway.grpc.send.Publisher;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.meta.model.GroupSettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Telemetry, Heartbeat and NotifyClientTermination: a client's start, life and end. */
+final class ClientHandlers {
+    /** Clients wait 3 s for their settings. The subscription is completed afterwards if need be. */
+    private static final long SUBSCRIBE_WAIT_MS = 1_500;
+
+    private ClientHandlers() {}
+
+    static void register(Methods methods) {
+        methods.stream("Telemetry", TelemetryCommand.parser(), ClientHandlers::telemetry);
+        methods.unary("Heartbeat", HeartbeatRequest.parser(), ClientHandlers::heartbeat);
+        methods.unary(
+                "NotifyClientTermination",
+                NotifyClientTerminationRequest.parser(),
+                (rpc, request) -> terminate(rpc.client()));
+    }
+
+    /** Any call keeps a client alive. */
+    private static CompletableFuture<StatusOnly> heartbeat(Rpc rpc, HeartbeatRequest request) {
+        return request.getGroup().getName().isEmpty() || request.getClientType() == ClientType.PRODUCER
+                ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
+                : rpc.client().requireGroup(Names.group(request.getGroup())).thenApply(allowed -> Statuses.ONLY_OK);
+    }
+
+    private static CompletableFuture<StatusOnly> terminate(Client client) {
+        GroupMember member = client.roleIfAny(GroupMember.class);
+        client.close();
+        return member == null
+                ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
+                : member.leave().thenApply(left -> Statuses.ONLY_OK);
+    }
+
+    private static CompletableFuture<?> telemetry(Rpc stream, TelemetryCommand command) {
+        if (!command.hasSettings()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Settings settings = command.getSettings();
+        return switch (settings.getClientType()) {
+            case PRODUCER -> producer(stream, settings);
+            case PUSH_CONSUMER, SIMPLE_CONSUMER -> consumer(stream, settings);
+            case PULL_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
+                throw new StatusException(
+                        Code.NOT_IMPLEMENTED,
+                        "RaftMQ does not serve a " + settings.getClientType() + "; use a push or simple consumer");
+            case CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                throw new StatusException(Code.UNRECOGNIZED_CLIENT_TYPE, "the settings name no known client type");
+        };
+    }
+
+    private static CompletableFuture<?> producer(Rpc stream, Settings settings) {
+        Client client = stream.client();
+        settings.getPublishing()
+                .getTopicsList()
+                .forEach(topic -> Publisher.of(client).declare(Names.topic(topic)));
+        client.setTelemetry(stream);
+        stream.write(ClientSettings.ofProducer(
+                settings, client.server().node().config().net().maxFrameBytes()));
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** A consumer whose subscription is refused still starts. Its receives report why. */
+    private static CompletableFuture<?> consumer(Rpc stream, Settings settings) {
+        Client client = stream.client();
+        String group = Names.group(settings.getSubscription().getGroup());
+        Map<String, String> filters = new HashMap<>();
+        for (SubscriptionEntry entry : settings.getSubscription().getSubscriptionsList()) {
+            filters.put(Names.topic(entry.getTopic()), Names.filter(entry.getExpression()));
+        }
+        return client.requireGroup(group).thenCompose(allowed -> {
+            CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+            var unused = GroupMember.of(client, group)
+                    .declare(filters)
+                    .whenComplete((done, thrown) -> subscribed.complete(true));
+            var timeout = client.later(SUBSCRIBE_WAIT_MS, () -> subscribed.complete(false));
+            return subscribed.thenRun(() -> {
+                timeout.cancel(false);
+                client.setTelemetry(stream);
+                client.role(SettingsUpdates.class, SettingsUpdates::new).send(settings);
+            });
+        });
+    }
+
+    /** Sends a consumer its settings again when its group's have changed. */
+    private static final class SettingsUpdates implements Client.Role {
+        private final Client client;
+        private Settings asked = Settings.getDefaultInstance();
+        private GroupSettings sent = GroupSettings.DEFAULT;
+
+        SettingsUpdates(Client client) {
+            this.client = client;
+        }
+
+        void send(Settings settings) {
+            asked = settings;
+            Rpc stream = client.telemetry();
+            if (stream != null) {
+                sent = current();
+                stream.write(ClientSettings.ofConsumer(settings, sent));
+            }
+        }
+
+        @Override
+        public void tick() {
+            if (!sent.equals(current())) {
+                send(asked);
+            }
+        }
+
+        private GroupSettings current() {
+            return client.image().settingsOf(asked.getSubscription().getGroup().getName());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.raftmq.broker.gateway.grpc;
+
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.grpc.consume.ConsumeHandlers;
+import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
+import io.raftmq.broker.gateway.grpc.send.SendHandlers;
+import io.raftmq.broker.gateway.grpc.send.TransactionChecks;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.GrpcCounters;
+import io.raftmq.broker.gateway.grpc.session.GrpcServer;
+import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.ServerContext;
+import io.raftmq.client.wire.proto.ClientInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves RocketMQ's gRPC protocol on {@code grpc.port}. The gRPC library is loaded only when one is created. */
+public final class GrpcGateway implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcGateway.class);
+
+    private final ServerContext context;
+    private final Methods methods = new Methods();
+    private final TransactionChecks checks;
+    private final GrpcServer server;
+    private final String address;
+
+    /**
+     * Serves clients from now on.
+     *
+     * @throws IOException if the port cannot be bound
+     */
+    public GrpcGateway(GatewayServices node) throws IOException {
+        context = new ServerContext(node);
+        RouteHandlers.register(methods);
+        ClientHandlers.register(methods);
+        SendHandlers.register(methods, node);
+        ConsumeHandlers.register(methods);
+        for (String pull : List.of("PullMessage", "UpdateOffset", "GetOffset", "QueryOffset")) {
+            methods.notImplemented(pull, "RaftMQ serves no gRPC pull consumers; use a push or simple consumer");
+        }
+        methods.notImplemented("SyncLiteSubscription", "RaftMQ has no lite topics; use message groups");
+        server = listen(node.config().rocketMq());
+        address = node.config().advertisedHost() + ":" + server.port();
+        checks = new TransactionChecks(context);
+        checks.start();
+        LOG.info(
+                "node {}: listens for RocketMQ's gRPC clients at {}",
+                node.config().nodeId(),
+                address);
+    }
+
+    private GrpcServer listen(BrokerConfig.RocketMq settings) throws IOException {
+        try {
+            return new GrpcServer(context, methods, settings.grpcPort());
+        } catch (IOException taken) {
+            if (!settings.portFallback()) {
+                throw taken;
+            }
+            GrpcServer moved = new GrpcServer(context, methods, 0);
+            LOG.warn("{}; using port {} instead", taken.getMessage(), moved.port());
+            return moved;
+        }
+    }
+
+    /** The endpoint for clients, as host:port. */
+    public String address() {
+        return address;
+    }
+
+    /** One entry for each connection of a client. */
+    public List<ClientInfo> clients() {
+        return context.clients().stream().map(Client::describe).toList();
+    }
+
+    public GrpcCounters counters() {
+        return context.counters();
+    }
+
+    /** The full names of the methods that have a handler. */
+    public Set<String> methods() {
+        return methods.names();
+    }
+
+    @Override
+    public void close() {
+        checks.close();
+        server.close();
+        context.workers().close();
+    }
+}

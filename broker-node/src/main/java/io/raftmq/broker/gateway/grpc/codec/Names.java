@@ -1,0 +1,66 @@
+package io.raftmq.broker.gateway.grpc.codec;
+
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
+import io.raftmq.broker.gateway.grpc.proto.FilterType;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.client.wire.FilterSyntax;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
+/** Checks the names and filters in a request. Namespaces are ignored, as in RocketMQ. */
+public final class Names {
+    private static final int MAX_CHARS = 127;
+
+    private Names() {}
+
+    public static String topic(Resource topic) {
+        return checked(topic.getName(), "topic", Code.ILLEGAL_TOPIC);
+    }
+
+    public static String group(Resource group) {
+        return checked(group.getName(), "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
+    }
+
+    /** A checked name for a response, without whatever else the client put into it. */
+    public static Resource echo(Resource topic) {
+        if (topic.getResourceNamespace().length() > MAX_CHARS) {
+            throw new StatusException(Code.ILLEGAL_TOPIC, "a namespace has at most " + MAX_CHARS + " characters");
+        }
+        return Resource.newBuilder()
+                .setResourceNamespace(topic.getResourceNamespace())
+                .setName(topic.getName())
+                .build();
+    }
+
+    private static String checked(String name, String what, Code code) {
+        boolean valid = !name.isEmpty() && name.length() <= MAX_CHARS;
+        for (int i = 0; valid && i < name.length(); i++) {
+            char c = name.charAt(i);
+            valid = (c < 128 && Character.isLetterOrDigit(c)) || "_-.%|".indexOf(c) >= 0;
+        }
+        if (!valid) {
+            throw new StatusException(
+                    code,
+                    StatusException.quote(name) + " is not a " + what + " name: use 1 to " + MAX_CHARS
+                            + " letters, digits or _-.%|");
+        }
+        return name;
+    }
+
+    /** The native form of a filter, spelled as the native client does, so that both kinds of consumer can share a group. */
+    public static String filter(FilterExpression filter) {
+        String text = filter.getExpression().strip();
+        if (text.isEmpty() || text.equals(FilterSyntax.ALL)) {
+            return FilterSyntax.ALL;
+        }
+        if (text.length() > FilterSyntax.MAX_CHARS || filter.getType() == FilterType.UNRECOGNIZED) {
+            throw new StatusException(
+                    Code.ILLEGAL_FILTER_EXPRESSION,
+                    "a filter must have the type TAG or SQL and at most " + FilterSyntax.MAX_CHARS + " characters");
+        }
+        return filter.getType() == FilterType.SQL
+                ? FilterSyntax.SQL_PREFIX + " " + text
+                : Arrays.stream(text.split("\\|\\|", -1)).map(String::strip).collect(Collectors.joining(" || "));
+    }
+}

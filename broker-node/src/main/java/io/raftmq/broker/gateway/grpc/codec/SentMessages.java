@@ -1,0 +1,126 @@
+package io.raftmq.broker.gateway.grpc.codec;
+
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.Encoding;
+import io.raftmq.broker.gateway.grpc.proto.Message;
+import io.raftmq.broker.gateway.grpc.proto.MessageType;
+import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
+import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.MessageTraits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the messages of a send and turns them into records. */
+public final class SentMessages {
+    /** The property that keeps a message's trace context. */
+    static final String TRACE_PARENT = "traceparent";
+
+    private static final int MAX_ID_CHARS = 255;
+
+    private SentMessages() {}
+
+    public static boolean isCompressed(Message message) {
+        return message.getSystemProperties().getBodyEncoding() == Encoding.GZIP;
+    }
+
+    /**
+     * Bodies are stored decompressed, so that other clients can read them.
+     *
+     * @param maxBodyBytes decompression stops beyond it
+     */
+    public static MessageRecord toRecord(Message message, int maxBodyBytes, long nowMs) {
+        SystemProperties system = message.getSystemProperties();
+        check(system);
+        boolean half = system.getMessageType() == MessageType.TRANSACTION;
+        long deliverAt = system.hasDeliveryTimestamp() ? ProtoTimes.millis(system.getDeliveryTimestamp()) : 0;
+        if (half && deliverAt > nowMs) {
+            throw new StatusException(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE, "a transactional message cannot have a delivery time");
+        }
+        return new MessageRecord(
+                half ? MessageRecord.HALF : 0,
+                system.hasBornTimestamp() ? ProtoTimes.millis(system.getBornTimestamp()) : nowMs,
+                body(message, maxBodyBytes),
+                emptyToNull(system.getTag()),
+                system.getKeysList(),
+                emptyToNull(system.getMessageGroup()),
+                system.getMessageId(),
+                properties(message),
+                0,
+                emptyToNull(system.getBornHost()),
+                deliverAt > nowMs ? deliverAt : MessageRecord.UNSET,
+                0,
+                Math.min(system.getPriority(), MessageTraits.MAX_PRIORITY),
+                null,
+                0,
+                MessageRecord.UNSET);
+    }
+
+    private static void check(SystemProperties system) {
+        if (system.getMessageType() == MessageType.LITE
+                || !system.getLiteTopic().isEmpty()) {
+            throw new StatusException(Code.NOT_IMPLEMENTED, "RaftMQ has no lite topics; use a message group");
+        }
+        if (system.getMessageId().isEmpty() || system.getMessageId().length() > MAX_ID_CHARS) {
+            throw new StatusException(
+                    Code.ILLEGAL_MESSAGE_ID, "a message id must have 1 to " + MAX_ID_CHARS + " characters");
+        }
+        if (system.getTag().indexOf('|') >= 0) {
+            throw new StatusException(
+                    Code.ILLEGAL_MESSAGE_TAG,
+                    "the tag " + StatusException.quote(system.getTag())
+                            + " contains '|', which separates the tags of a filter");
+        }
+        if (system.getKeysCount() > BatchIndex.MAX_KEYS) {
+            throw new StatusException(
+                    Code.ILLEGAL_MESSAGE_KEY,
+                    "a message has at most " + BatchIndex.MAX_KEYS + " keys, not " + system.getKeysCount());
+        }
+        if (system.getPriority() < 0) {
+            throw new StatusException(Code.BAD_REQUEST, "a priority must not be negative");
+        }
+        if (system.getBodyEncoding() == Encoding.UNRECOGNIZED) {
+            throw new StatusException(Code.MESSAGE_CORRUPTED, "the body's encoding is neither IDENTITY nor GZIP");
+        }
+    }
+
+    private static Map<String, String> properties(Message message) {
+        Map<String, String> properties = message.getUserPropertiesMap();
+        if (properties.containsKey("")) {
+            throw new StatusException(Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "a property's name must not be empty");
+        }
+        String trace = message.getSystemProperties().getTraceContext();
+        if (trace.isEmpty()) {
+            return properties;
+        }
+        Map<String, String> traced = new LinkedHashMap<>(properties);
+        traced.put(TRACE_PARENT, trace);
+        return traced;
+    }
+
+    private static byte[] body(Message message, int limit) {
+        if (!isCompressed(message)) {
+            return message.getBody().toByteArray();
+        }
+        byte[] plain;
+        try (InputStream in = new GZIPInputStream(message.getBody().newInput())) {
+            plain = in.readNBytes(limit + 1);
+        } catch (IOException e) {
+            throw new StatusException(Code.MESSAGE_CORRUPTED, "the body cannot be decompressed: " + e.getMessage());
+        }
+        if (plain.length > limit) {
+            throw new StatusException(
+                    Code.MESSAGE_BODY_TOO_LARGE, "the decompressed bodies exceed the topic's limit for one message");
+        }
+        return plain;
+    }
+
+    private static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+}

@@ -1,0 +1,158 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.grpc.codec.Handle;
+import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.AckMessageEntry;
+import io.raftmq.broker.gateway.grpc.proto.AckMessageRequest;
+import io.raftmq.broker.gateway.grpc.proto.AckMessageResponse;
+import io.raftmq.broker.gateway.grpc.proto.AckMessageResultEntry;
+import io.raftmq.broker.gateway.grpc.proto.ChangeInvisibleDurationRequest;
+import io.raftmq.broker.gateway.grpc.proto.ChangeInvisibleDurationResponse;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.ForwardMessageToDeadLetterQueueRequest;
+import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.broker.gateway.grpc.proto.Status;
+import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.route.Topics;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.proto.AckRun;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The consumers' methods. */
+public final class ConsumeHandlers {
+    private static final int MAX_ACKS = 1_000;
+    private static final Status EXPIRED = Statuses.of(
+            Code.INVALID_RECEIPT_HANDLE,
+            "the receipt handle has expired: the message has been delivered again, or will be");
+
+    private ConsumeHandlers() {}
+
+    public static void register(Methods methods) {
+        methods.responding("ReceiveMessage", ReceiveMessageRequest.parser(), ConsumeHandlers::receive);
+        methods.unary("AckMessage", AckMessageRequest.parser(), ConsumeHandlers::ack);
+        methods.unary(
+                "ChangeInvisibleDuration", ChangeInvisibleDurationRequest.parser(), ConsumeHandlers::changeInvisible);
+        methods.unary(
+                "ForwardMessageToDeadLetterQueue",
+                ForwardMessageToDeadLetterQueueRequest.parser(),
+                ConsumeHandlers::deadLetter);
+    }
+
+    private static CompletableFuture<?> receive(Rpc rpc, ReceiveMessageRequest request) {
+        Client client = rpc.client();
+        ReceiveTerms terms = ReceiveTerms.of(request, rpc.remainingMs(Long.MAX_VALUE));
+        return client.requireGroup(terms.group())
+                .thenCompose(
+                        allowed -> Topics.requireReceive(client, terms.topic().getName()))
+                .thenRun(() -> new Receive(rpc, GroupMember.of(client, terms.group()), terms).start());
+    }
+
+    private static CompletableFuture<AckMessageResponse> ack(Rpc rpc, AckMessageRequest request) {
+        if (request.getEntriesCount() < 1 || request.getEntriesCount() > MAX_ACKS) {
+            throw new StatusException(Code.BAD_REQUEST, "an ack must have 1 to " + MAX_ACKS + " entries");
+        }
+        String topic = Names.topic(request.getTopic());
+        return member(rpc, request.getGroup()).thenCompose(member -> {
+            List<CompletableFuture<Status>> results = new ArrayList<>(request.getEntriesCount());
+            for (AckMessageEntry entry : request.getEntriesList()) {
+                try {
+                    results.add(change(
+                            member,
+                            topic,
+                            Handle.receipt(entry.getReceiptHandle(), member.group()),
+                            LeaseCalls.Kind.ACK,
+                            0));
+                } catch (StatusException invalid) {
+                    results.add(CompletableFuture.completedFuture(Statuses.of(invalid)));
+                }
+            }
+            CompletableFuture<List<Status>> all =
+                    results.size() == 1 ? results.get(0).thenApply(List::of) : Futures.all(results);
+            return all.thenApply(statuses -> acked(request, statuses));
+        });
+    }
+
+    private static AckMessageResponse acked(AckMessageRequest request, List<Status> statuses) {
+        AckMessageResponse.Builder response = AckMessageResponse.newBuilder().setStatus(Statuses.ofAll(statuses));
+        for (int i = 0; i < statuses.size(); i++) {
+            AckMessageEntry entry = request.getEntries(i);
+            response.addEntries(AckMessageResultEntry.newBuilder()
+                    .setMessageIdBytes(entry.getMessageIdBytes())
+                    .setReceiptHandleBytes(entry.getReceiptHandleBytes())
+                    .setStatus(statuses.get(i)));
+        }
+        return response.build();
+    }
+
+    /**
+     * From a push consumer this reports a failure, and the group's policy sets the delay: some clients miscalculate it. From a simple
+     * consumer it moves the end of the lease. The handle stays the same, and clients take it from the response even after an error.
+     */
+    private static CompletableFuture<ChangeInvisibleDurationResponse> changeInvisible(
+            Rpc rpc, ChangeInvisibleDurationRequest request) {
+        String topic = Names.topic(request.getTopic());
+        return member(rpc, request.getGroup())
+                .thenCompose(member -> {
+                    Handle handle = Handle.receipt(request.getReceiptHandle(), member.group());
+                    if (handle.kind() == Handle.Kind.PUSH_RECEIPT) {
+                        return change(member, topic, handle, LeaseCalls.Kind.RETRY_BY_POLICY, 0);
+                    }
+                    int ms = ReceiveTerms.invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), 0);
+                    // No lease is that short, so the attempt ends now.
+                    return change(
+                            member,
+                            topic,
+                            handle,
+                            ms < ReceiveTerms.MIN_INVISIBLE_MS ? LeaseCalls.Kind.RETRY_AFTER : LeaseCalls.Kind.RENEW,
+                            ms);
+                })
+                .exceptionally(Statuses::of)
+                .thenApply(status -> ChangeInvisibleDurationResponse.newBuilder()
+                        .setStatus(status)
+                        .setReceiptHandle(request.getReceiptHandle())
+                        .build());
+    }
+
+    private static CompletableFuture<StatusOnly> deadLetter(Rpc rpc, ForwardMessageToDeadLetterQueueRequest request) {
+        String topic = Names.topic(request.getTopic());
+        return member(rpc, request.getGroup())
+                .thenCompose(member -> change(
+                        member,
+                        topic,
+                        Handle.receipt(request.getReceiptHandle(), member.group()),
+                        LeaseCalls.Kind.DEAD_LETTER,
+                        0))
+                .thenApply(Statuses::only);
+    }
+
+    private static CompletableFuture<GroupMember> member(Rpc rpc, Resource resource) {
+        String group = Names.group(resource);
+        return rpc.client().requireGroup(group).thenApply(allowed -> GroupMember.of(rpc.client(), group));
+    }
+
+    /** The partition's leader checks that the user may receive from the handle's topic. */
+    private static CompletableFuture<Status> change(
+            GroupMember member, String topic, Handle handle, LeaseCalls.Kind kind, int invisibleMs) {
+        Source source = new Source(
+                handle.topicUid(),
+                handle.partition(),
+                Topics.deadLettersOf(member.client().image(), topic));
+        AckRun run = AckRun.newBuilder()
+                .setFirstOffset(handle.position())
+                .setCount(1)
+                .setLeaseId(handle.token())
+                .build();
+        return member.leases()
+                .submit(source, kind, invisibleMs, run)
+                .handle((done, thrown) -> thrown != null ? Statuses.of(thrown) : done ? Statuses.OK : EXPIRED);
+    }
+}

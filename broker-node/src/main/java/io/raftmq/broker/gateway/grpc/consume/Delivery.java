@@ -1,0 +1,80 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
+import io.raftmq.broker.gateway.grpc.codec.Handle;
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.DeadLetterQueue;
+import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageResponse;
+import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
+import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The response to a receive that leased messages.
+ *
+ * @param frames the serialized messages of the response stream
+ * @param lanes the indexes of the leases whose messages have a message group
+ */
+record Delivery(List<byte[]> frames, BitSet lanes) {
+    private static final byte[] OK =
+            ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build().toByteArray();
+    private static final Comparator<ReceiveMessageResponse> BY_PRIORITY = Comparator.comparingInt(
+            each -> -each.getMessage().getSystemProperties().getPriority());
+
+    /** @param sourceTopic the name of the topic that holds the messages, which differs from the requested one for dead letters */
+    static Delivery of(ReceiveTerms terms, Source source, String sourceTopic, Response<ReceiveResponse> response) {
+        List<Lease> leases = response.header().getLeasesList();
+        NavigableMap<Long, Integer> byFirstOffset = new TreeMap<>();
+        for (int i = 0; i < leases.size(); i++) {
+            byFirstOffset.put(leases.get(i).getFirstOffset(), i);
+        }
+        DeliveredMessages messages = new DeliveredMessages(terms.topic(), source.topicUid(), source.partition());
+        Handle.Kind kind = terms.isPush() ? Handle.Kind.PUSH_RECEIPT : Handle.Kind.SIMPLE_RECEIPT;
+        Delivery delivery = new Delivery(new ArrayList<>(), new BitSet());
+        List<ReceiveMessageResponse> responses = new ArrayList<>();
+        StoredRecord.decode(response.header().getBatchesList(), response.payload(), stored -> {
+            Map.Entry<Long, Integer> index = byFirstOffset.floorEntry(stored.offset());
+            Lease lease = index == null ? null : leases.get(index.getValue());
+            if (index == null || lease == null || stored.offset() >= lease.getFirstOffset() + lease.getCount()) {
+                return true;
+            }
+            SystemProperties.Builder system = messages.describe(stored)
+                    .setDeliveryAttempt(lease.getAttempt())
+                    .setReceiptHandle(
+                            new Handle(kind, source.topicUid(), source.partition(), stored.offset(), lease.getLeaseId())
+                                    .encode(terms.group()));
+            if (!terms.isPush()) {
+                system.setInvisibleDuration(ProtoTimes.duration(terms.invisibleMs()));
+            }
+            if (!source.deadLettersOf().isEmpty()) {
+                system.setDeadLetterQueue(
+                        DeadLetterQueue.newBuilder().setTopic(sourceTopic).setMessageId(system.getMessageId()));
+            }
+            if (system.hasMessageGroup()) {
+                delivery.lanes.set(index.getValue());
+            }
+            responses.add(ReceiveMessageResponse.newBuilder()
+                    .setMessage(messages.message(stored.message(), system))
+                    .build());
+            return true;
+        });
+        delivery.frames.add(OK);
+        responses.sort(BY_PRIORITY);
+        responses.forEach(each -> delivery.frames.add(each.toByteArray()));
+        delivery.frames.add(ReceiveMessageResponse.newBuilder()
+                .setDeliveryTimestamp(ProtoTimes.timestamp(System.currentTimeMillis()))
+                .build()
+                .toByteArray());
+        return delivery;
+    }
+}

@@ -1,0 +1,143 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.AckResponse;
+import io.raftmq.client.wire.proto.AckRun;
+import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
+import io.raftmq.client.wire.proto.Lease;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A consumer's acks and other changes of leases. Each partition has one request of a kind in flight, and what arrives meanwhile
+ * joins the next one, so a Raft entry carries many acks. Owned by the client's event loop.
+ */
+final class LeaseCalls {
+    private static final int MAX_RUNS = 1_000;
+
+    private final Client client;
+    private final String group;
+    /** A key is present while its request is in flight or about to leave. */
+    private final Map<Key, ArrayDeque<Pending>> waiting = new HashMap<>();
+
+    enum Kind {
+        ACK,
+        /** A new invisible time; 0 hands the messages back without counting an attempt. */
+        RENEW,
+        /** As RENEW, but it fails only if no message of the run is leased any more. */
+        RENEW_REST,
+        RETRY_AFTER,
+        RETRY_BY_POLICY,
+        DEAD_LETTER
+    }
+
+    private record Key(Source source, Kind kind, int invisibleMs) {}
+
+    private record Pending(AckRun run, CompletableFuture<Boolean> done) {}
+
+    LeaseCalls(Client client, String group) {
+        this.client = client;
+        this.group = group;
+    }
+
+    /** Completes once the change is committed; with false if the lease is no longer valid. */
+    CompletableFuture<Boolean> submit(Source source, Kind kind, int invisibleMs, AckRun run) {
+        Key key = new Key(source, kind, invisibleMs);
+        ArrayDeque<Pending> queue = waiting.get(key);
+        if (queue == null) {
+            ArrayDeque<Pending> created = new ArrayDeque<>();
+            waiting.put(key, created);
+            // After the calls that were read from the socket in the same turn.
+            client.loop().execute(() -> sendNext(key, created));
+            queue = created;
+        }
+        Pending pending = new Pending(run, new CompletableFuture<>());
+        queue.add(pending);
+        return pending.done;
+    }
+
+    /** Makes messages that the consumer did not get visible again. If that fails, their leases run out. */
+    void handBack(Source source, List<Lease> leases) {
+        for (Lease lease : leases) {
+            var unused = submit(source, Kind.RENEW, 0, runOf(lease));
+        }
+    }
+
+    static AckRun runOf(Lease lease) {
+        return AckRun.newBuilder()
+                .setFirstOffset(lease.getFirstOffset())
+                .setCount(lease.getCount())
+                .setLeaseId(lease.getLeaseId())
+                .build();
+    }
+
+    private void sendNext(Key key, ArrayDeque<Pending> queue) {
+        if (queue.isEmpty()) {
+            waiting.remove(key);
+            return;
+        }
+        List<Pending> batch = new ArrayList<>();
+        List<AckRun> runs = new ArrayList<>();
+        while (!queue.isEmpty() && batch.size() < MAX_RUNS) {
+            runs.add(queue.element().run);
+            batch.add(queue.remove());
+        }
+        var unused = send(key, runs).whenComplete((results, thrown) -> {
+            client.loop().execute(() -> sendNext(key, queue));
+            for (int i = 0; i < batch.size(); i++) {
+                if (thrown == null || isGone(thrown)) {
+                    batch.get(i).done.complete(thrown == null && results.get(i) == 0);
+                } else {
+                    batch.get(i).done.completeExceptionally(thrown);
+                }
+            }
+        });
+    }
+
+    private static boolean isGone(Throwable thrown) {
+        ErrorCode code = Futures.code(thrown);
+        return code == ErrorCode.UNKNOWN_GROUP
+                || code == ErrorCode.UNKNOWN_TOPIC
+                || code == ErrorCode.UNKNOWN_PARTITION;
+    }
+
+    private CompletableFuture<List<Integer>> send(Key key, List<AckRun> runs) {
+        Source source = key.source;
+        if (key.kind == Kind.ACK) {
+            AckRequest ack = AckRequest.newBuilder()
+                    .setGroup(group)
+                    .setTopicUid(source.topicUid())
+                    .setPartition(source.partition())
+                    .setDeadLettersOf(source.deadLettersOf())
+                    .addAllRuns(runs)
+                    .build();
+            return client.call(Request.of(ApiKey.ACK, ack, AckResponse.parser()).asRepeatable())
+                    .thenApply(response -> response.header().getResultsList());
+        }
+        ChangeInvisibleRequest change = ChangeInvisibleRequest.newBuilder()
+                .setGroup(group)
+                .setTopicUid(source.topicUid())
+                .setPartition(source.partition())
+                .setDeadLettersOf(source.deadLettersOf())
+                .addAllRuns(runs)
+                .setInvisibleMs(key.invisibleMs)
+                .setRenewRest(key.kind == Kind.RENEW_REST)
+                .setFailed(key.kind != Kind.RENEW && key.kind != Kind.RENEW_REST)
+                .setByPolicy(key.kind == Kind.RETRY_BY_POLICY || key.kind == Kind.DEAD_LETTER)
+                .setReject(key.kind == Kind.DEAD_LETTER)
+                .build();
+        return client.call(Request.of(ApiKey.CHANGE_INVISIBLE, change, ChangeInvisibleResponse.parser())
+                        .asRepeatable())
+                .thenApply(response -> response.header().getResultsList());
+    }
+}

@@ -1,0 +1,74 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
+
+/**
+ * A checked ReceiveMessage request.
+ *
+ * @param stripe the queue of a push consumer, or {@link Feed#ALL}
+ * @param invisibleMs of a simple consumer
+ */
+record ReceiveTerms(
+        Resource topic,
+        String group,
+        String filter,
+        int stripe,
+        int batchSize,
+        int invisibleMs,
+        long waitMs,
+        String attemptId) {
+    static final int MIN_INVISIBLE_MS = 1_000;
+    static final int MAX_INVISIBLE_MS = 12 * 3_600_000;
+
+    private static final int MAX_BATCH = 1_000;
+    /** Below the time after which a client without calls counts as gone. */
+    private static final long MAX_WAIT_MS = 60_000;
+
+    private static final long DEFAULT_WAIT_MS = 20_000;
+    /** The response must arrive before the call's deadline, which some clients set to the polling time itself. */
+    private static final long MARGIN_MS = 500;
+
+    /** @param deadlineMs the time left until the client gives up */
+    static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs) {
+        Resource topic = request.getMessageQueue().getTopic();
+        Names.topic(topic);
+        String group = Names.group(request.getGroup());
+        if (request.getBatchSize() < 1) {
+            throw new StatusException(Code.BAD_REQUEST, "the batch size must be at least 1");
+        }
+        long waitMs =
+                request.hasLongPollingTimeout() ? ProtoTimes.millis(request.getLongPollingTimeout()) : DEFAULT_WAIT_MS;
+        if (waitMs < 0) {
+            throw new StatusException(Code.ILLEGAL_POLLING_TIME, "the long polling time must not be negative");
+        }
+        boolean push = request.getAutoRenew();
+        return new ReceiveTerms(
+                Names.echo(topic),
+                group,
+                Names.filter(request.getFilterExpression()),
+                push ? Math.floorMod(request.getMessageQueue().getId(), RouteHandlers.STRIPES) : Feed.ALL,
+                Math.min(MAX_BATCH, request.getBatchSize()),
+                push ? 0 : invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), MIN_INVISIBLE_MS),
+                Math.max(0, Math.min(Math.min(waitMs, MAX_WAIT_MS), deadlineMs - MARGIN_MS)),
+                request.getAttemptId());
+    }
+
+    static int invisibleMs(long ms, int min) {
+        if (ms < min || ms > MAX_INVISIBLE_MS) {
+            throw new StatusException(
+                    Code.ILLEGAL_INVISIBLE_TIME,
+                    "the invisible time is " + ms + " ms; it must be from " + min + " ms to 12 hours");
+        }
+        return (int) ms;
+    }
+
+    boolean isPush() {
+        return stripe != Feed.ALL;
+    }
+}

@@ -1,0 +1,8 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+/**
+ * A partition that a consumer receives from.
+ *
+ * @param deadLettersOf the group whose dead letters in the partition are meant, or empty
+ */
+record Source(long topicUid, int partition, String deadLettersOf) {}

@@ -1,0 +1,115 @@
+package io.raftmq.broker.gateway.grpc.route;
+
+import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.Address;
+import io.raftmq.broker.gateway.grpc.proto.Assignment;
+import io.raftmq.broker.gateway.grpc.proto.Broker;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.Endpoints;
+import io.raftmq.broker.gateway.grpc.proto.MessageQueue;
+import io.raftmq.broker.gateway.grpc.proto.MessageType;
+import io.raftmq.broker.gateway.grpc.proto.Permission;
+import io.raftmq.broker.gateway.grpc.proto.QueryAssignmentRequest;
+import io.raftmq.broker.gateway.grpc.proto.QueryAssignmentResponse;
+import io.raftmq.broker.gateway.grpc.proto.QueryRouteRequest;
+import io.raftmq.broker.gateway.grpc.proto.QueryRouteResponse;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.meta.model.Topic;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * QueryRoute and QueryAssignment. Any node serves any partition, so a queue names the addresses that the client itself was given.
+ * Each queue lists them in another rotation, which spreads the load and lets a client fail over without a new route.
+ */
+public final class RouteHandlers {
+    /** A push consumer's queue {@code n} stands for the partitions whose number modulo this is {@code n}. */
+    public static final int STRIPES = 8;
+
+    /** A producer tries a send on up to three broker names. */
+    private static final int MIN_QUEUES = 3;
+
+    private static final int MAX_ADDRESSES = 64;
+    private static final int MAX_HOST_CHARS = 255;
+    /** Clients do not check these, and older ones fail on a type that they do not know. */
+    private static final List<MessageType> TYPES =
+            List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
+
+    private RouteHandlers() {}
+
+    public static void register(Methods methods) {
+        methods.unary("QueryRoute", QueryRouteRequest.parser(), RouteHandlers::route);
+        methods.unary("QueryAssignment", QueryAssignmentRequest.parser(), RouteHandlers::assignment);
+    }
+
+    private static CompletableFuture<QueryRouteResponse> route(Rpc rpc, QueryRouteRequest request) {
+        String topic = Names.topic(request.getTopic());
+        int addresses = countAddresses(request.getEndpoints());
+        return Topics.requireVisible(rpc.client(), topic).thenApply(visible -> {
+            QueryRouteResponse.Builder route = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+            for (int id = 0; id < MIN_QUEUES || id % addresses != 0; id++) {
+                route.addMessageQueues(queue(request.getTopic(), id, request.getEndpoints(), id));
+            }
+            return route.build();
+        });
+    }
+
+    /** Every member gets every queue: leases share the messages out. */
+    private static CompletableFuture<QueryAssignmentResponse> assignment(Rpc rpc, QueryAssignmentRequest request) {
+        Client client = rpc.client();
+        String topic = Names.topic(request.getTopic());
+        String group = Names.group(request.getGroup());
+        int first = Math.floorMod(client.id().hashCode(), countAddresses(request.getEndpoints()));
+        return client.requireGroup(group)
+                .thenCompose(allowed -> Topics.requireReceive(client, topic))
+                .thenApply(allowed -> {
+                    int partitions = Topics.behind(client.image(), topic).stream()
+                            .mapToInt(Topic::partitions)
+                            .max()
+                            .orElse(client.image().settings().defaultPartitions());
+                    QueryAssignmentResponse.Builder response =
+                            QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
+                    for (int id = 0; id < Math.min(STRIPES, partitions); id++) {
+                        response.addAssignments(Assignment.newBuilder()
+                                .setMessageQueue(queue(request.getTopic(), id, request.getEndpoints(), first + id)));
+                    }
+                    return response.build();
+                });
+    }
+
+    private static int countAddresses(Endpoints endpoints) {
+        int count = endpoints.getAddressesCount();
+        if (count == 0
+                || count > MAX_ADDRESSES
+                || endpoints.getAddressesList().stream()
+                        .anyMatch(address -> address.getSerializedSize() > 2 * MAX_HOST_CHARS)) {
+            throw new StatusException(
+                    Code.ILLEGAL_ACCESS_POINT,
+                    "the request's endpoints must have 1 to " + MAX_ADDRESSES + " addresses, each a host and a port");
+        }
+        return count;
+    }
+
+    private static MessageQueue queue(Resource topic, int id, Endpoints endpoints, int rotation) {
+        List<Address> addresses = new ArrayList<>(endpoints.getAddressesList());
+        Collections.rotate(addresses, -rotation);
+        return MessageQueue.newBuilder()
+                .setTopic(Names.echo(topic))
+                .setId(id)
+                .setPermission(Permission.READ_WRITE)
+                .setBroker(Broker.newBuilder()
+                        .setName("raftmq-" + id)
+                        .setEndpoints(Endpoints.newBuilder()
+                                .setSchemeValue(endpoints.getSchemeValue())
+                                .addAllAddresses(addresses)))
+                .addAllAcceptMessageTypes(TYPES)
+                .build();
+    }
+}

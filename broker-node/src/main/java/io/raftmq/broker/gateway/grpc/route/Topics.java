@@ -1,0 +1,120 @@
+package io.raftmq.broker.gateway.grpc.route;
+
+import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.MetadataRequest;
+import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+
+/** Finds topics for a client, after checking its permission. Results complete on the client's event loop. */
+public final class Topics {
+    private Topics() {}
+
+    /** The group whose dead letters a name stands for; empty for any other name, and for a classic group, which has a real topic. */
+    public static String deadLettersOf(MetadataImage image, String name) {
+        if (!name.startsWith(TopicNames.DLQ_PREFIX)) {
+            return "";
+        }
+        String group = name.substring(TopicNames.DLQ_PREFIX.length());
+        return image.group(group).filter(ConsumerGroup::classic).isPresent() ? "" : group;
+    }
+
+    /** The name in a subscription. */
+    public static String subscribed(MetadataImage image, String name) {
+        return deadLettersOf(image, name).isEmpty() ? TopicNames.toNative(name) : name;
+    }
+
+    /** The existing topics that a receive of that name reads: one, or for dead letters all of their group's. */
+    public static List<Topic> behind(MetadataImage image, String name) {
+        String group = deadLettersOf(image, name);
+        Collection<String> names = group.isEmpty()
+                ? List.of(TopicNames.toNative(name))
+                : image.group(group)
+                        .map(known -> known.subscriptions().keySet())
+                        .orElse(Set.of());
+        return names.stream().flatMap(each -> image.topic(each).stream()).toList();
+    }
+
+    /** For a route. */
+    static CompletableFuture<?> requireVisible(Client client, String name) {
+        return requireReadable(client, name, Rights::maySee, "send to or receive from topic", "--send");
+    }
+
+    public static CompletableFuture<?> requireReceive(Client client, String name) {
+        return requireReadable(client, name, Rights::mayReceiveFrom, "receive from topic", "--receive");
+    }
+
+    /** A topic that the first send will create counts as existing, so that clients can start before that. */
+    private static CompletableFuture<?> requireReadable(
+            Client client, String name, BiPredicate<Rights, String> permission, String action, String flag) {
+        String group = deadLettersOf(client.image(), name);
+        if (!group.isEmpty()) {
+            return client.requireGroup(group);
+        }
+        String topic = TopicNames.toNative(name);
+        return client.require(permission, topic, action, flag)
+                .thenCompose(allowed -> client.image().settings().autoCreateTopics()
+                        ? CompletableFuture.<Topic>completedFuture(null)
+                        : existing(client, topic));
+    }
+
+    /** For a recall or the end of a transaction. */
+    public static CompletableFuture<Topic> sentTo(Client client, String name) {
+        return requireSend(client, name).thenCompose(allowed -> existing(client, name));
+    }
+
+    /** Creates the topic if the cluster does so automatically. */
+    public static CompletableFuture<Topic> forSend(Client client, String name) {
+        return requireSend(client, name).thenCompose(allowed -> {
+            MetadataImage image = client.image();
+            if (image.topic(name).isPresent() || !image.settings().autoCreateTopics()) {
+                return existing(client, name);
+            }
+            MetadataRequest create = MetadataRequest.newBuilder()
+                    .addTopics(name)
+                    .setAutoCreate(true)
+                    .build();
+            return client.call(Request.of(ApiKey.METADATA, create, MetadataResponse.parser()))
+                    .thenCompose(response -> {
+                        String refusal = response.header().getTopics(0).getErrorMessage();
+                        if (!refusal.isEmpty()) {
+                            throw new StatusException(
+                                    Code.TOPIC_NOT_FOUND, "topic " + name + " cannot be created: " + refusal);
+                        }
+                        return existing(client, name);
+                    });
+        });
+    }
+
+    private static CompletableFuture<Boolean> requireSend(Client client, String name) {
+        if (name.startsWith(TopicNames.DLQ_PREFIX)) {
+            throw new StatusException(Code.ILLEGAL_TOPIC, name + " holds dead letters, and nothing can be sent to it");
+        }
+        return client.require(Rights::maySendTo, name, "send to topic", "--send");
+    }
+
+    /** A miss is confirmed with the metadata leader, since this node may lag. */
+    private static CompletableFuture<Topic> existing(Client client, String name) {
+        Optional<Topic> known = client.image().topic(name);
+        return known.isPresent()
+                ? CompletableFuture.completedFuture(known.get())
+                : client.catchUp()
+                        .thenApply(image -> image.topic(name)
+                                .orElseThrow(() -> new StatusException(
+                                        Code.TOPIC_NOT_FOUND,
+                                        "topic " + name + " does not exist; create it with raftmq topic create")));
+    }
+}

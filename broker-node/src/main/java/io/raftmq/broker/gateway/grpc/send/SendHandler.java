@@ -1,0 +1,185 @@
+package io.raftmq.broker.gateway.grpc.send;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.gateway.common.CheckTerms;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.MessageSender;
+import io.raftmq.broker.gateway.common.Send;
+import io.raftmq.broker.gateway.grpc.codec.Handle;
+import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.codec.SentMessages;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.Message;
+import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
+import io.raftmq.broker.gateway.grpc.proto.SendMessageResponse;
+import io.raftmq.broker.gateway.grpc.proto.SendResultEntry;
+import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
+import io.raftmq.broker.gateway.grpc.route.Topics;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.KeyedPartition;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.TransactionTerms;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** SendMessage. The messages of a call are stored together; the response is sent once their partition's quorum has committed them. */
+final class SendHandler {
+    private static final int MAX_MESSAGES = 1_000;
+    /** A further attempt needs at least this much of the call's deadline. */
+    private static final long MIN_RETRY_MS = 200;
+
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final MessageSender sender;
+    private final Duration checkInterval;
+
+    SendHandler(MessageSender sender, Duration checkInterval) {
+        this.sender = sender;
+        this.checkInterval = checkInterval;
+    }
+
+    CompletableFuture<SendMessageResponse> handle(Rpc rpc, SendMessageRequest request) {
+        List<Message> messages = request.getMessagesList();
+        if (messages.isEmpty() || messages.size() > MAX_MESSAGES) {
+            throw new StatusException(Code.BAD_REQUEST, "a send must have 1 to " + MAX_MESSAGES + " messages");
+        }
+        Message first = messages.get(0);
+        String name = Names.topic(first.getTopic());
+        for (Message other : messages.subList(1, messages.size())) {
+            if (!other.getTopic().getName().equals(name)
+                    || !other.getSystemProperties()
+                            .getMessageGroup()
+                            .equals(first.getSystemProperties().getMessageGroup())) {
+                throw new StatusException(
+                        Code.BAD_REQUEST, "the messages of one send must have the same topic and message group");
+            }
+        }
+        return Topics.forSend(rpc.client(), name)
+                .thenCompose(topic -> records(rpc, topic, messages)
+                        .thenCompose(records ->
+                                store(rpc, topic, records, terms(rpc.client(), topic, first, records.get(0)), 1)));
+    }
+
+    private static CompletableFuture<List<MessageRecord>> records(Rpc rpc, Topic topic, List<Message> messages) {
+        for (Message message : messages) {
+            if (SentMessages.isCompressed(message)) {
+                return rpc.client()
+                        .server()
+                        .workers()
+                        .run(() -> convert(rpc, topic, messages), rpc.client().loop());
+            }
+        }
+        return CompletableFuture.completedFuture(convert(rpc, topic, messages));
+    }
+
+    private static List<MessageRecord> convert(Rpc rpc, Topic topic, List<Message> messages) {
+        long now = System.currentTimeMillis();
+        int inflatable = topic.config().maxMessageBytes();
+        List<MessageRecord> records = new ArrayList<>(messages.size());
+        for (Message message : messages) {
+            MessageRecord record = SentMessages.toRecord(message, inflatable, now);
+            if (SentMessages.isCompressed(message)) {
+                inflatable -= record.body().length;
+                if (!rpc.charge(record.body().length)) {
+                    throw Rpc.memoryFull();
+                }
+            }
+            records.add(record);
+        }
+        return records;
+    }
+
+    /** These producers have no group, so the topic's name stands in for it. */
+    private @Nullable TransactionTerms terms(Client client, Topic topic, Message message, MessageRecord record) {
+        if (BatchKind.of(record) != BatchKind.HALF) {
+            return null;
+        }
+        Publisher.of(client).sentHalf(topic.name());
+        SystemProperties system = message.getSystemProperties();
+        long asked = ProtoTimes.millis(system.getOrphanedTransactionRecoveryDuration());
+        return CheckTerms.of(topic.name(), asked > 0 ? asked : checkInterval.toMillis(), checkInterval);
+    }
+
+    /** The result completes on the thread that stored the batch, which also writes the response. */
+    private CompletableFuture<SendMessageResponse> store(
+            Rpc rpc, Topic topic, List<MessageRecord> records, @Nullable TransactionTerms terms, int attempt) {
+        Client client = rpc.client();
+        MessageRecord first = records.get(0);
+        String key = first.messageGroup() != null
+                ? first.messageGroup()
+                : first.properties().get(MessageRecord.DEDUPE_KEY);
+        Publisher publisher = Publisher.of(client);
+        Publisher.Spread spread = publisher.spread(topic);
+        if (key != null) {
+            // No retry here: it could overtake a later send of the same message group.
+            Send send = new Send(
+                    topic,
+                    KeyedPartition.of(key, spread.keyedPartitions()),
+                    records,
+                    terms,
+                    client.user(),
+                    client.id());
+            return sender.send(send).thenApply(stored -> response(send, stored));
+        }
+        AtomicInteger turns = spread.turn();
+        int turn = turns.get();
+        Send send = new Send(topic, publisher.partition(topic, turn), records, terms, client.user(), client.id());
+        return sender.send(send)
+                .handle((stored, thrown) -> {
+                    turns.compareAndSet(turn, turn + 1);
+                    if (thrown != null) {
+                        throw Futures.rethrow(thrown);
+                    }
+                    return response(send, stored);
+                })
+                .exceptionallyComposeAsync(
+                        thrown -> attempt < MAX_ATTEMPTS && mayRetry(rpc, thrown)
+                                ? store(rpc, topic, records, terms, attempt + 1)
+                                : CompletableFuture.failedFuture(thrown),
+                        client.loop());
+    }
+
+    /** A send that found no leader and was certainly not stored goes to another partition. */
+    private static boolean mayRetry(Rpc rpc, Throwable thrown) {
+        return Futures.cause(thrown) instanceof CallFailedException failed
+                && !failed.outcomeUnknown()
+                && Statuses.isUnavailable(failed)
+                && rpc.isOpen()
+                && rpc.remainingMs(MIN_RETRY_MS) >= MIN_RETRY_MS;
+    }
+
+    private static SendMessageResponse response(Send send, Send.Stored stored) {
+        SendMessageResponse.Builder response = SendMessageResponse.newBuilder().setStatus(Statuses.OK);
+        Topic topic = send.topic();
+        for (int i = 0; i < send.messages().size(); i++) {
+            String id = Objects.requireNonNull(send.messages().get(i).uniqueId());
+            long position = stored.positions().get(i);
+            SendResultEntry.Builder entry = SendResultEntry.newBuilder()
+                    .setStatus(Statuses.OK)
+                    .setMessageId(id)
+                    .setOffset(position);
+            if (send.transaction() != null) {
+                // A repeated dedupe key is answered with the earlier message, and leaves nothing to decide.
+                long heldId = stored.held() ? position : 0;
+                entry.setTransactionId(new Handle(Handle.Kind.TRANSACTION, topic.uid(), send.partition(), heldId, 0)
+                        .encode(topic.name()));
+            } else if (stored.held()) {
+                entry.setRecallHandle(new Handle(Handle.Kind.RECALL, topic.uid(), send.partition(), position, 0)
+                        .encode(topic.name(), id));
+            }
+            response.addEntries(entry);
+        }
+        return response.build();
+    }
+}

@@ -1,0 +1,200 @@
+package io.raftmq.broker.gateway.grpc.send;
+
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
+import io.raftmq.broker.gateway.grpc.codec.Handle;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.RecoverOrphanedTransactionCommand;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.broker.gateway.grpc.session.ServerContext;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatch;
+import io.raftmq.client.wire.proto.CheckTransactionsRequest;
+import io.raftmq.client.wire.proto.CheckTransactionsResponse;
+import io.raftmq.client.wire.proto.TransactionCheck;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the producers that have a telemetry stream on this node about undecided transactions. Each round polls a topic's partitions
+ * once for each user. A producer without a checker stays silent, so those that have sent half messages are preferred, and the
+ * others are asked only in every third round.
+ */
+public final class TransactionChecks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionChecks.class);
+    private static final long MIN_PERIOD_MS = 100;
+    private static final long MAX_PERIOD_MS = 3_000;
+    private static final int UNPROVEN_EVERY = 3;
+    private static final int MAX_CHECKS = 128;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final ServerContext server;
+    private final EventLoop loop;
+    private final long periodMs;
+    private volatile boolean open = true;
+    private int round;
+
+    private record Audience(String topic, @Nullable Principal user) {}
+
+    private record Candidate(Audience audience, Client client, boolean sentHalf) {}
+
+    public TransactionChecks(ServerContext server) {
+        this.server = server;
+        this.loop = server.node().loops().next();
+        long interval =
+                server.node().config().rocketMq().transactionCheckInterval().toMillis();
+        this.periodMs = Math.max(MIN_PERIOD_MS, Math.min(MAX_PERIOD_MS, interval / 4));
+    }
+
+    /** The jitter keeps one node from always being the first to take a check. */
+    public void start() {
+        if (open) {
+            var unused = loop.schedule(
+                    this::runRound,
+                    periodMs / 2 + ThreadLocalRandom.current().nextLong(periodMs),
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        open = false;
+    }
+
+    private void runRound() {
+        boolean unprovenToo = round++ % UNPROVEN_EVERY == 0;
+        var unused = Futures.all(server.clients().stream()
+                        .map(client -> CompletableFuture.supplyAsync(() -> candidates(client), client.loop()))
+                        .toList())
+                .thenComposeAsync(found -> FanOut.each(choose(found, unprovenToo), loop, this::checkTopic), loop)
+                .whenComplete((done, thrown) -> start());
+    }
+
+    private static List<Candidate> candidates(Client client) {
+        Publisher publisher = client.roleIfAny(Publisher.class);
+        Rpc stream = client.telemetry();
+        if (publisher == null || stream == null || !stream.isReady()) {
+            return List.of();
+        }
+        return publisher.topics().entrySet().stream()
+                .map(topic -> new Candidate(new Audience(topic.getKey(), client.user()), client, topic.getValue()))
+                .toList();
+    }
+
+    /** One producer for each topic and user, at random, so that one that ignores checks does not get them every time. */
+    private static List<Candidate> choose(List<List<Candidate>> found, boolean unprovenToo) {
+        List<Candidate> all = new ArrayList<>();
+        found.forEach(all::addAll);
+        Collections.shuffle(all);
+        Map<Audience, Candidate> chosen = new HashMap<>();
+        for (Candidate candidate : all) {
+            if (candidate.sentHalf || unprovenToo) {
+                chosen.merge(
+                        candidate.audience,
+                        candidate,
+                        (first, next) -> first.sentHalf || !next.sentHalf ? first : next);
+            }
+        }
+        return List.copyOf(chosen.values());
+    }
+
+    private CompletableFuture<List<Boolean>> checkTopic(Candidate producer) {
+        Client client = producer.client;
+        Topic topic = client.image().topic(producer.audience.topic).orElse(null);
+        if (topic == null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return CompletableFuture.completedFuture(topic)
+                .thenComposeAsync(
+                        same -> FanOut.partitions(
+                                topic.partitions(), client.loop(), partition -> check(client, topic, partition)),
+                        client.loop());
+    }
+
+    /** On the client's event loop. A check that does not reach the producer is due again after its interval. */
+    private CompletableFuture<Boolean> check(Client client, Topic topic, int partition) {
+        Rpc stream = client.telemetry();
+        if (stream == null || !stream.isReady() || !client.maySendTo(topic.name())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CheckTransactionsRequest request = CheckTransactionsRequest.newBuilder()
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .setProducerGroup(topic.name())
+                .setMaxChecks(MAX_CHECKS)
+                .build();
+        return client.call(Request.of(ApiKey.CHECK_TRANSACTIONS, request, CheckTransactionsResponse.parser())
+                        .withTimeout(TIMEOUT)
+                        .retryingFor(Duration.ZERO))
+                .thenCompose(response -> response.header().getChecksCount() == 0
+                        ? CompletableFuture.completedFuture(List.<TelemetryCommand>of())
+                        : server.workers().run(() -> commands(topic, partition, response), client.loop()))
+                .thenCompose(commands -> {
+                    commands.forEach(stream::write);
+                    return commands.size() == MAX_CHECKS
+                            ? check(client, topic, partition)
+                            : CompletableFuture.completedFuture(true);
+                })
+                .exceptionally(thrown -> {
+                    LOG.debug(
+                            "checks for topic {} failed and will be repeated: {}",
+                            topic.name(),
+                            Futures.cause(thrown).toString());
+                    return false;
+                });
+    }
+
+    private static List<TelemetryCommand> commands(
+            Topic topic, int partition, Response<CheckTransactionsResponse> response) {
+        DeliveredMessages messages = new DeliveredMessages(
+                Resource.newBuilder().setName(topic.name()).build(), topic.uid(), partition);
+        List<TelemetryCommand> commands = new ArrayList<>();
+        int decodedBatch = -1;
+        List<MessageRecord> decoded = List.of();
+        for (TransactionCheck check : response.header().getChecksList()) {
+            if (check.getBatch() != decodedBatch) {
+                decodedBatch = check.getBatch();
+                int start = response.header().getBatchBytesList().stream()
+                        .limit(decodedBatch)
+                        .mapToInt(Integer::intValue)
+                        .sum();
+                decoded = RecordBatch.read(response.payload()
+                                .duplicate()
+                                .position(response.payload().position() + start))
+                        .messages();
+            }
+            MessageRecord half = decoded.get(check.getSlot());
+            Handle id = new Handle(Handle.Kind.TRANSACTION, topic.uid(), partition, check.getId(), check.getCheck());
+            commands.add(TelemetryCommand.newBuilder()
+                    .setStatus(Statuses.OK)
+                    .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
+                            .setTransactionId(id.encode(topic.name()))
+                            .setMessage(messages.message(
+                                    half,
+                                    messages.describe(new StoredRecord(check.getId(), check.getStoreTimeMs(), half)))))
+                    .build());
+        }
+        return commands;
+    }
+}

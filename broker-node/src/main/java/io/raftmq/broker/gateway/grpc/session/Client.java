@@ -1,0 +1,242 @@
+package io.raftmq.broker.gateway.grpc.session;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.grpc.codec.StatusException;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClientInfo;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client on one connection. A client with several connections has one of these for each, and they share nothing, because
+ * the connections may as well end on different nodes. Owned by the connection's event loop.
+ */
+public final class Client {
+    private static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
+    /** Three heartbeats of the slowest client. */
+    private static final int IDLE_SECONDS = 90;
+
+    private final GrpcConnection connection;
+    private final String id;
+    private final String software;
+    private final Map<Class<?>, Role> roles = new LinkedHashMap<>();
+    private LocalCaller caller;
+    private volatile @Nullable Principal user;
+    private volatile String group = "";
+    private volatile boolean open = true;
+    private @Nullable Rpc telemetry;
+    private int idleSeconds;
+
+    /** What a handler keeps for a client. */
+    public interface Role {
+        /** Called once a second. */
+        default void tick() {}
+
+        /** The client has left or lost its connection. */
+        default void close() {}
+    }
+
+    Client(GrpcConnection connection, String id, String software, @Nullable Principal user) {
+        this.connection = connection;
+        this.id = id;
+        this.software = software;
+        this.user = user;
+        this.caller = newCaller(() -> true);
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public boolean isJava() {
+        return software.startsWith("JAVA");
+    }
+
+    public @Nullable Principal user() {
+        return user;
+    }
+
+    /** From any thread. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    public EventLoop loop() {
+        return connection.loop();
+    }
+
+    public ServerContext server() {
+        return connection.server();
+    }
+
+    public MetadataImage image() {
+        return server().node().api().image();
+    }
+
+    public <R extends Role> R role(Class<R> type, Function<Client, R> create) {
+        Role role = roles.get(type);
+        if (role == null) {
+            role = create.apply(this);
+            roles.put(type, role);
+        }
+        return type.cast(role);
+    }
+
+    public <R extends Role> @Nullable R roleIfAny(Class<R> type) {
+        return type.cast(roles.get(type));
+    }
+
+    /** The client's telemetry stream on this connection, if it is open. */
+    public @Nullable Rpc telemetry() {
+        return telemetry != null && telemetry.isOpen() ? telemetry : null;
+    }
+
+    public void setTelemetry(Rpc stream) {
+        telemetry = stream;
+    }
+
+    public void showGroup(String name) {
+        group = name;
+    }
+
+    /** A native request as this client. It is carried out even if the client disconnects. */
+    public <T> CompletableFuture<Response<T>> call(Request<T> request) {
+        return server().node().api().call(caller, request);
+    }
+
+    /** A native long poll, which is dropped once it is no longer {@code wanted}. That is asked from other threads. */
+    public <T> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
+        return server().node().api().call(newCaller(() -> open && wanted.getAsBoolean()), request);
+    }
+
+    /**
+     * Completes on the event loop if the user has a permission. A denial is confirmed with the metadata leader.
+     *
+     * @param action what the user may not do, followed by {@code name} in the message
+     * @param flag the option of {@code raftmq user alter} that grants it
+     */
+    public CompletableFuture<Boolean> require(
+            BiPredicate<Rights, String> permission, String name, String action, String flag) {
+        if (has(permission, name)) {
+            return ALLOWED;
+        }
+        return catchUp().thenApply(newest -> {
+            if (has(permission, name)) {
+                return true;
+            }
+            server().node().access().counters().forbidden();
+            String who = Objects.requireNonNull(user).name();
+            throw new StatusException(
+                    Code.FORBIDDEN,
+                    "user " + who + " may not " + action + " " + name
+                            + "; an administrator can allow it with: raftmq user alter " + who + " " + flag + " "
+                            + name);
+        });
+    }
+
+    public CompletableFuture<Boolean> requireGroup(String name) {
+        return require(Rights::mayBe, name, "act as group", "--group");
+    }
+
+    public boolean maySendTo(String topic) {
+        return has(Rights::maySendTo, topic);
+    }
+
+    private boolean has(BiPredicate<Rights, String> permission, String name) {
+        if (user == null) {
+            return true;
+        }
+        Rights rights = caller.session().rights(image());
+        return rights != null && permission.test(rights, name);
+    }
+
+    /** Completes on the event loop once this node's metadata is as new as the metadata leader's. */
+    public CompletableFuture<MetadataImage> catchUp() {
+        return server().node()
+                .access()
+                .newest()
+                .handleAsync(
+                        (image, thrown) -> {
+                            if (thrown != null) {
+                                throw new CallFailedException(
+                                        ErrorCode.NOT_META_LEADER,
+                                        "this node cannot confirm its metadata with the metadata leader; retry later");
+                            }
+                            return image;
+                        },
+                        loop());
+    }
+
+    public ScheduledFuture<?> later(long ms, Runnable task) {
+        return loop().schedule(task, ms, TimeUnit.MILLISECONDS);
+    }
+
+    /** From any thread. */
+    public ClientInfo describe() {
+        Principal who = user;
+        String consumerGroup = group;
+        return ClientInfo.newBuilder()
+                .setProtocol("grpc")
+                .setAddress(NetUtil.toSocketAddressString(connection.remote()))
+                .setClientId(id)
+                .setUser(who == null ? "" : who.name())
+                .setSoftware(software)
+                .addAllGroups(consumerGroup.isEmpty() ? List.of() : List.of(consumerGroup))
+                .build();
+    }
+
+    public void close() {
+        if (open) {
+            open = false;
+            server().clients().remove(this);
+            roles.values().forEach(Role::close);
+        }
+    }
+
+    /** @param current differs from the last one after a change of password */
+    void called(@Nullable Principal current) {
+        idleSeconds = 0;
+        if (!Objects.equals(current, user)) {
+            user = current;
+            caller = newCaller(() -> true);
+        }
+    }
+
+    /** A client that has stopped calling is gone, even if its connection stands. */
+    void tick() {
+        if (++idleSeconds > IDLE_SECONDS) {
+            Rpc stream = telemetry();
+            if (stream != null) {
+                stream.respond(List.of());
+            }
+            close();
+        } else if (open) {
+            List.copyOf(roles.values()).forEach(Role::tick);
+        }
+    }
+
+    private LocalCaller newCaller(BooleanSupplier wanted) {
+        LocalCaller made =
+                new LocalCaller(connection.loop(), connection.remote().getAddress(), wanted, user);
+        made.nameClient(id);
+        return made;
+    }
+}

@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftmq</groupId>
+    <artifactId>rocketmq-tests</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>rocketmq-grpc-tests</artifactId>
+  <name>RaftMQ tests with RocketMQ's gRPC clients</name>
+  <description>Broker.java and ClientEnvironment.java are symbolic links to those of client-5.</description>
+
+  <dependencies>
+    <!-- With its dependencies: the gRPC client relocates its own Netty and Protobuf, and the classic one runs on ours. -->
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client-java</artifactId>
+      <version>5.2.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client</artifactId>
+      <version>5.5.0</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

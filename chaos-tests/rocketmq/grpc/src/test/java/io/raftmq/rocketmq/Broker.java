@@ -1,0 +1,1 @@
+../../../../../../../client-5/src/test/java/io/raftmq/rocketmq/Broker.java

@@ -1,0 +1,85 @@
+package io.raftmq.rocketmq.grpc;
+
+import static io.raftmq.rocketmq.grpc.Fixture.LONG;
+import static io.raftmq.rocketmq.grpc.Fixture.admin;
+import static io.raftmq.rocketmq.grpc.Fixture.await;
+import static io.raftmq.rocketmq.grpc.Fixture.bodies;
+import static io.raftmq.rocketmq.grpc.Fixture.receive;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.RetryPolicy;
+import java.time.Duration;
+import java.util.List;
+import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.FilterExpressionType;
+import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
+import org.apache.rocketmq.client.apis.message.MessageView;
+import org.apache.rocketmq.client.apis.producer.Producer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The Java client's simple consumer. */
+class SimpleConsumerTest {
+    @AutoClose
+    private final Fixture fixture = new Fixture();
+
+    @Test
+    void aMessageReturnsWhenItsInvisibleTimeEndsWhateverTheRetryPolicy() throws Exception {
+        admin().alterGroup(fixture.group, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(LONG)));
+        SimpleConsumer consumer = fixture.partitions(2).simple();
+        fixture.producer().send(fixture.message("again").build());
+
+        MessageView first = receive(consumer, 1, Duration.ofSeconds(1)).get(0);
+        MessageView second = receive(consumer, 1, LONG).get(0);
+        assertThatThrownBy(() -> consumer.ack(first)).hasMessageContaining("40013");
+        consumer.changeInvisibleDuration(second, Duration.ofSeconds(1));
+        MessageView third = receive(consumer, 1, LONG).get(0);
+        consumer.changeInvisibleDuration(third, LONG);
+        consumer.ack(third);
+
+        assertThat(List.of(first, second, third))
+                .map(MessageView::getDeliveryAttempt)
+                .containsExactly(1, 2, 3);
+        fixture.awaitAcked();
+    }
+
+    @Test
+    void aNewGroupStartsAtTheEndAndGetsWhatPassesItsFilter() throws Exception {
+        Producer producer = fixture.partitions(1).producer();
+        producer.send(fixture.message("old").setTag("a").addProperty("n", "9").build());
+        SimpleConsumer byTag = fixture.simple(fixture.group, fixture.topic, new FilterExpression("a||c"));
+        SimpleConsumer bySql = fixture.simple(
+                fixture.group + "_sql", fixture.topic, new FilterExpression("n > 1", FilterExpressionType.SQL92));
+
+        int n = 0;
+        for (String tag : List.of("a", "b", "c")) {
+            producer.send(
+                    fixture.message(tag).setTag(tag).addProperty("n", "" + ++n).build());
+        }
+
+        assertThat(bodies(receive(byTag, 2, LONG))).containsExactly("a", "c");
+        assertThat(bodies(receive(bySql, 2, LONG))).containsExactly("b", "c");
+    }
+
+    @Test
+    void aMemberWithAnotherFilterIsRefusedUntilTheOldOneHasLeft() throws Exception {
+        SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        assertThat(old.receive(1, LONG)).isEmpty();
+        SimpleConsumer changed = fixture.simple(fixture.group, fixture.topic, new FilterExpression("b"));
+
+        assertThatThrownBy(() -> changed.receive(1, LONG)).hasMessageContainingAll("40010", "=a}", "=b}");
+        fixture.close(old);
+
+        await(
+                "the new filter",
+                () -> "b"
+                        .equals(admin().describeGroup(fixture.group)
+                                .orElseThrow()
+                                .subscriptions()
+                                .get(fixture.topic)));
+        fixture.producer().send(fixture.message("new").setTag("b").build());
+        assertThat(bodies(receive(changed, 1, LONG))).containsExactly("new");
+    }
+}
