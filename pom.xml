@@ -67,7 +67,7 @@
     <surefire.version>3.6.1</surefire.version>
 
     <!-- RocksDB and Netty open JDK internals only where these flags let them. -->
-    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -Dio.netty.leakDetection.level=simple -Djava.net.preferIPv4Stack=true -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -Dio.netty.leakDetection.level=simple -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
     <!-- A test that hangs is stopped, with every thread's stack printed; a module whose tests cannot even be stopped, too. -->
     <test.limits>
       junit.jupiter.execution.timeout.default=5 m

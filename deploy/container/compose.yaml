@@ -1,11 +1,13 @@
 # Three nodes. From the root of the unpacked release archive, or of a checkout after `mvn -B -DskipTests package`:
 #   docker compose -f deploy/container/compose.yaml up --build
 #   docker compose -f deploy/container/compose.yaml exec raftmq-1 raftmq cluster describe
-# Clients inside the network use raftmq-1:9711,raftmq-2:9711,raftmq-3:9711.
 #
-# RocketMQ clients on the host use the name server 127.0.0.1:9876. Node 1 serves all their requests, so they stall while it is
-# down. If 9876 or 10911 is in use on the host, choose others with NAMESRV_PORT and BROKER_PORT in the environment.
-# RocketMQ clients inside the network use raftmq-2:9876;raftmq-3:9876, because node 1's routes name the host's address.
+#                     on the host (listener "host")                   inside the network
+#   RaftMQ clients    127.0.0.1:9711,127.0.0.1:9721,127.0.0.1:9731    raftmq-1:9711,raftmq-2:9711,raftmq-3:9711
+#   RocketMQ clients  127.0.0.1:9876;127.0.0.1:9877;127.0.0.1:9878    raftmq-1:9876;raftmq-2:9876;raftmq-3:9876
+#
+# If a port is in use on the host, choose another in the environment: CLIENT_PORT, NAMESRV_PORT and BROKER_PORT for node 1,
+# and the same names with _2 and _3 for the others.
 name: raftmq
 
 x-node: &node
@@ -18,6 +20,11 @@ x-node: &node
   environment: &environment
     RAFTMQ_CLUSTER_INITIAL: 1@raftmq-1:9712:9711,2@raftmq-2:9712:9711,3@raftmq-3:9712:9711
     RAFTMQ_BOOTSTRAP: raftmq-1:9711,raftmq-2:9711,raftmq-3:9711
+    RAFTMQ_LISTENERS: host
+    RAFTMQ_LISTENER_HOST_ADVERTISED_HOST: 127.0.0.1
+    RAFTMQ_LISTENER_HOST_PORT: "19711"
+    RAFTMQ_LISTENER_HOST_ROCKETMQ_NAMESRV_PORT: "19876"
+    RAFTMQ_LISTENER_HOST_ROCKETMQ_BROKER_PORT: "20911"
     RAFTMQ_JVM_OPTS: -Xmx1g
   healthcheck:
     # The image has no curl; bash opens the socket itself.
@@ -32,21 +39,41 @@ services:
     hostname: raftmq-1
     volumes: [data-1:/var/lib/raftmq]
     ports:
-      - "9711:9711"
+      - "127.0.0.1:${CLIENT_PORT:-9711}:19711"
+      - "127.0.0.1:${NAMESRV_PORT:-9876}:19876"
+      - "127.0.0.1:${BROKER_PORT:-10911}:20911"
       - "9713:9713"
-      - "127.0.0.1:${NAMESRV_PORT:-9876}:9876"
-      - "127.0.0.1:${BROKER_PORT:-10911}:10911"
     environment:
       <<: *environment
-      RAFTMQ_ROCKETMQ_SHARED_ADDRESS: "127.0.0.1:${BROKER_PORT:-10911}"
+      RAFTMQ_LISTENER_HOST_ADVERTISED_PORT: "${CLIENT_PORT:-9711}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_NAMESRV_ADVERTISED_PORT: "${NAMESRV_PORT:-9876}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_BROKER_ADVERTISED_PORT: "${BROKER_PORT:-10911}"
   raftmq-2:
     <<: *node
     hostname: raftmq-2
     volumes: [data-2:/var/lib/raftmq]
+    ports:
+      - "127.0.0.1:${CLIENT_PORT_2:-9721}:19711"
+      - "127.0.0.1:${NAMESRV_PORT_2:-9877}:19876"
+      - "127.0.0.1:${BROKER_PORT_2:-10921}:20911"
+    environment:
+      <<: *environment
+      RAFTMQ_LISTENER_HOST_ADVERTISED_PORT: "${CLIENT_PORT_2:-9721}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_NAMESRV_ADVERTISED_PORT: "${NAMESRV_PORT_2:-9877}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_BROKER_ADVERTISED_PORT: "${BROKER_PORT_2:-10921}"
   raftmq-3:
     <<: *node
     hostname: raftmq-3
     volumes: [data-3:/var/lib/raftmq]
+    ports:
+      - "127.0.0.1:${CLIENT_PORT_3:-9731}:19711"
+      - "127.0.0.1:${NAMESRV_PORT_3:-9878}:19876"
+      - "127.0.0.1:${BROKER_PORT_3:-10931}:20911"
+    environment:
+      <<: *environment
+      RAFTMQ_LISTENER_HOST_ADVERTISED_PORT: "${CLIENT_PORT_3:-9731}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_NAMESRV_ADVERTISED_PORT: "${NAMESRV_PORT_3:-9878}"
+      RAFTMQ_LISTENER_HOST_ROCKETMQ_BROKER_ADVERTISED_PORT: "${BROKER_PORT_3:-10931}"
 
 volumes:
   data-1:

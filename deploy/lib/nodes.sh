@@ -5,7 +5,11 @@
 #          nN.log         what node N printed
 #          nN/            node N's configuration (node.properties), data (data/) and last gateway addresses (namesrv, grpc)
 
-HOST=127.0.0.1
+HOST=${RAFTMQ_CLUSTER_HOST:-127.0.0.1}
+# Bash's /dev/tcp takes an IPv6 address without brackets; everything else needs them.
+BARE_HOST=${HOST#[}
+BARE_HOST=${BARE_HOST%]}
+case $BARE_HOST in *:*) HOST="[$BARE_HOST]" ;; esac
 
 client_port() { echo $((BASE_PORT + $1)); }
 raft_port() { echo $((BASE_PORT + 10 + $1)); }
@@ -40,6 +44,7 @@ node_settings() {
   echo "# Written by $SELF at each start; to add settings: $SELF start --set key=value"
   echo "node.id=$1"
   echo "data.dir=${DIR//[#]/\\#}/n$1/data"
+  [ "$HOST" = 127.0.0.1 ] || echo "listen.host=$HOST"
   echo "client.port=$(client_port "$1")"
   echo "raft.port=$(raft_port "$1")"
   echo "http.port=$(http_port "$1")"
@@ -96,7 +101,7 @@ is_paused() {
 # Whether node N says that it serves. Plain bash, since a fresh machine has no curl.
 is_ready() {
   local code=
-  { exec 9<>"/dev/tcp/$HOST/$(http_port "$1")"; } 2>/dev/null || return 1
+  { exec 9<>"/dev/tcp/$BARE_HOST/$(http_port "$1")"; } 2>/dev/null || return 1
   printf 'GET /health/ready HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n' "$HOST" >&9 2>/dev/null || true
   read -r -t 2 _ code _ <&9 2>/dev/null || true
   exec 9<&- 9>&-
@@ -106,7 +111,7 @@ is_ready() {
 # Prints what keeps node N from serving, a reason a line; nothing if it does not answer.
 not_ready_because() {
   local line
-  { exec 9<>"/dev/tcp/$HOST/$(http_port "$1")"; } 2>/dev/null || return 0
+  { exec 9<>"/dev/tcp/$BARE_HOST/$(http_port "$1")"; } 2>/dev/null || return 0
   printf 'GET /health/ready HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n' "$HOST" >&9 2>/dev/null || true
   while read -r -t 2 line <&9 && [ "$line" != $'\r' ]; do :; done
   while read -r -t 2 line <&9; do echo "$line"; done
@@ -116,7 +121,7 @@ not_ready_because() {
 # Prints the beginning of node N's /status, which has its addresses and feature level; nothing if it does not answer.
 status_head() {
   local line=
-  { exec 9<>"/dev/tcp/$HOST/$(http_port "$1")"; } 2>/dev/null || return 0
+  { exec 9<>"/dev/tcp/$BARE_HOST/$(http_port "$1")"; } 2>/dev/null || return 0
   printf 'GET /status HTTP/1.0\r\n\r\n' >&9 2>/dev/null || true
   while read -r -t 2 line <&9 && [ "$line" != $'\r' ]; do :; done 2>/dev/null
   read -r -t 2 -n 1000 line <&9 2>/dev/null || true
@@ -161,7 +166,7 @@ node_state() {
   fi
 }
 
-port_taken() { (exec 9<>"/dev/tcp/$HOST/$1") 2>/dev/null; }
+port_taken() { (exec 9<>"/dev/tcp/$BARE_HOST/$1") 2>/dev/null; }
 
 # Starts node N's process unless it runs; does not wait for it.
 launch_node() {

@@ -142,7 +142,8 @@ public final class BrokerNode implements AutoCloseable {
         NodeAssembly assembly = new NodeAssembly(config, directory, closing);
         NodeAssembly.Network network = assembly.openNetwork();
         int port = network.server().port();
-        RegisterNodeRequest registration = Startup.registration(config, directory.identity(), port);
+        RegisterNodeRequest registration =
+                Startup.registration(config, directory.identity(), port, network.listeners());
         ClusterEntry entry = new ClusterEntry(config, directory, network.links(), registration);
         if (config.httpPort() >= 0) {
             http = closing.add(new HttpPort(config, network.access(), entry::waitsFor));
@@ -159,6 +160,17 @@ public final class BrokerNode implements AutoCloseable {
         if (http != null) {
             http.serve(view, serving);
         }
-        LOG.info("node {}: serves clients at {}:{}", config.nodeId(), config.advertisedHost(), port);
+        LOG.info(
+                "node {}: serves clients at {}:{}",
+                config.nodeId(),
+                config.advertisedHost(),
+                registration.getNode().getPort());
+        network.listeners()
+                .forEach(listener -> LOG.info(
+                        "node {}: listener {} is advertised as {}:{}",
+                        config.nodeId(),
+                        listener.getName(),
+                        listener.getHost(),
+                        listener.getPort()));
     }
 }

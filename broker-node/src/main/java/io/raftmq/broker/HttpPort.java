@@ -33,7 +33,9 @@ final class HttpPort implements AutoCloseable {
     /** Called once the node serves requests. Routes that call the cluster are added here. */
     void serve(NodeView view, NodeAssembly.Serving serving) {
         InProcessClients started = new InProcessClients(
-                serving.api(), config.advertisedHost(), view.server().port());
+                serving.api(),
+                config.advertisedHost(),
+                config.defaultListener().client().advertisedOr(view.server().port()));
         clients = started;
         server.serve(started);
     }

@@ -13,6 +13,7 @@ import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
@@ -23,6 +24,7 @@ import io.raftmq.broker.host.PartitionHost;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
+import io.raftmq.broker.identity.RaftNameFile;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.NodeLogin;
 import io.raftmq.broker.net.PeerLinks;
@@ -35,6 +37,7 @@ import io.raftmq.broker.read.BatchReader;
 import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
+import io.raftmq.broker.request.NamedListener;
 import io.raftmq.broker.request.admin.ListAuditHandler;
 import io.raftmq.broker.request.admin.ListClientsHandler;
 import io.raftmq.broker.request.common.NodeServices;
@@ -48,18 +51,28 @@ import io.raftmq.broker.stats.StatsSources;
 import io.raftmq.broker.traffic.TrafficSampler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.GatewayRequest;
+import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
+import io.raftmq.meta.model.Endpoint;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +97,8 @@ final class NodeAssembly {
             PeerLinks links,
             ApiTable unready,
             Dispatcher dispatcher,
-            WireServer server) {}
+            WireServer server,
+            List<ListenerInfo> listeners) {}
 
     /** The store and this node's replica of the metadata group. */
     record Storage(
@@ -112,31 +126,74 @@ final class NodeAssembly {
         Access access = Access.of(config.access());
         NodeLogin login = new NodeLogin(access.key(), access.mode() == Access.Mode.REQUIRE);
         PortTls tls = closing.add(PortTls.of(config.clientTls()));
+        ClosingOrder namedTls = closing.add(new ClosingOrder());
         PeerLinks links = closing.add(new PeerLinks(config.nodeId(), tls, loops, login));
         ApiTable unready = Handlers.whileStarting(config, directory::identity, access);
         Dispatcher dispatcher = new Dispatcher(unready, addresses::contains, access);
         WireServer server = closing.add(
                 new WireServer(config.listenHost(), config.clientPort(), config.net(), tls, loops, dispatcher));
-        return new Network(addresses, loops, access, tls, links, unready, dispatcher, server);
+        List<ListenerInfo> listeners = new ArrayList<>();
+        for (Listener listener : config.addresses().named()) {
+            NamedListener handler = new NamedListener(config.nodeId(), listener, dispatcher, access);
+            Endpoint advertised = handler.boundTo(server.listen(listener, namedTls.add(PortTls.of(listener)), handler));
+            listeners.add(ListenerInfo.newBuilder()
+                    .setName(listener.name())
+                    .setHost(advertised.host())
+                    .setPort(advertised.port())
+                    .build());
+        }
+        return new Network(addresses, loops, access, tls, links, unready, dispatcher, server, listeners);
     }
 
     Storage openStorage(Network network, FaultHandler faults) throws IdentityException, IOException {
-        PeerAddress self = new PeerAddress(
-                config.advertisedHost(), config.raftPort(), directory.identity().incarnation());
-        RaftStore store = closing.add(RaftStore.open(
-                Startup.storeOptions(config, directory.openStore(), directory.identity(), self),
+        int incarnation = directory.identity().incarnation();
+        PeerAddress assumed = RaftNameFile.read(config.dataDir())
+                .filter(name -> name.incarnation() == incarnation)
+                .orElse(new PeerAddress(config.advertisedHost(), config.raftPort(), incarnation));
+        return openStorage(network, faults, assumed);
+    }
+
+    /** The store tells this node's name only once it is open. If that is not {@code self}, the store is opened again. */
+    private Storage openStorage(Network network, FaultHandler faults, PeerAddress self)
+            throws IdentityException, IOException {
+        ClosingOrder opened = closing.add(new ClosingOrder());
+        AtomicReference<MetadataImage> latest = new AtomicReference<>(MetadataImage.EMPTY);
+        RaftStore store = opened.add(RaftStore.open(
+                Startup.storeOptions(
+                        config,
+                        directory.openStore(),
+                        directory.identity(),
+                        self,
+                        peer -> NodeMove.locate(peer, config, self, Objects.requireNonNull(latest.get()))),
                 network.loops(),
                 faults));
         // Closed after the metadata service, whose listeners use it.
-        ScheduledExecutorService timer = closing.add(
+        ScheduledExecutorService timer = opened.add(
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-timer", true)),
                 ScheduledExecutorService::shutdownNow);
-        MetadataService meta = closing.add(MetadataService.start(
+        MetadataService meta = opened.add(MetadataService.start(
                 store::start,
-                Startup.metadataOptions(config, directory.identity()),
+                Startup.metadataOptions(config, directory.identity(), self),
                 () -> System.nanoTime() / 1_000_000,
                 faults));
-        Startup.refuseNewAddress(directory.identity(), self, meta.image());
+        Membership logged = store.group(GroupId.METADATA)
+                .map(RaftGroup::latestMembership)
+                .orElse(new Membership(Set.of(), Set.of()));
+        PeerAddress known = NodeMove.name(config, directory.identity(), self, meta.image(), logged);
+        if (!Endpoint.of(known).equals(Endpoint.of(self))) {
+            opened.close();
+            LoggerFactory.getLogger(NodeAssembly.class)
+                    .info(
+                            "node {}: its Raft address is now {}:{}; its replicas keep the name {}",
+                            config.nodeId(),
+                            config.advertisedHost(),
+                            config.raftPort(),
+                            known);
+            PeerAddress name = new PeerAddress(known.host(), known.port(), self.incarnation());
+            RaftNameFile.write(config.dataDir(), name);
+            return openStorage(network, faults, name);
+        }
+        meta.onChange(latest::set);
         Logger changes = LoggerFactory.getLogger(ChangeLog.class);
         meta.onChange(new ChangeLog(meta.image(), change -> changes.info("node {}: {}", config.nodeId(), change)));
         MetadataForwarder metaForwarder = new MetadataForwarder(
@@ -270,7 +327,7 @@ final class NodeAssembly {
         AuditLog audit =
                 closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));
         dispatcher.audit(audit);
-        dispatcher.serve(Handlers.serving(
+        ApiTable handlers = Handlers.serving(
                 hosting.services(),
                 directory::identity,
                 access,
@@ -291,7 +348,10 @@ final class NodeAssembly {
                                         rocketMq == null ? List::of : rocketMq::clients,
                                         () -> startedGrpc
                                                 .map(grpc -> grpc.clients())
-                                                .orElse(List.of()))))));
+                                                .orElse(List.of())))));
+        dispatcher.serve(handlers.wrapping(
+                ApiKey.REGISTER_NODE,
+                register -> NodeMove.guardJoins(register, config, storage.self(), storage.meta()::image)));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         hosting.view().stats().start();

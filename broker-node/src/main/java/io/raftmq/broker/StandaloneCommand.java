@@ -115,11 +115,16 @@ final class StandaloneCommand implements Callable<Integer> {
     /** Where clients connect to a ready node, and what keeps RocketMQ's from working. */
     static List<String> summary(BrokerNode node) {
         BrokerConfig config = node.view().config();
-        String bootstrap = config.advertisedHost() + ":" + node.clientPort();
+        String bootstrap = config.advertisedHost() + ":"
+                + config.defaultListener().client().advertisedOr(node.clientPort());
         List<String> lines = new ArrayList<>(List.of("RaftMQ is ready: bootstrap " + bootstrap));
         node.rocketMqAddress()
                 .ifPresent(address -> lines.add("RocketMQ name server: "
-                        + shown(address, config.rocketMq().nameServerPort())));
+                        + shown(
+                                address,
+                                config.defaultListener()
+                                        .nameServer()
+                                        .advertisedOr(config.rocketMq().nameServerPort()))));
         node.grpcAddress()
                 .ifPresent(address -> lines.add("RocketMQ gRPC endpoint: "
                         + shown(address, config.rocketMq().grpcPort())));

@@ -4,13 +4,12 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
 import io.raftmq.broker.identity.Founder;
 import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.client.wire.proto.LeaderHint;
+import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.tls.PemFile;
 import io.raftmq.meta.model.ClusterSettings;
-import io.raftmq.meta.model.Directory;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.runtime.InitialNode;
@@ -19,7 +18,9 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.transport.TransportOptions;
+import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.NodeTls;
+import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Says in the other modules' words what the configuration and the identity say. */
@@ -39,7 +41,8 @@ final class Startup {
     private Startup() {}
 
     /** What this process says of itself when it registers. */
-    static RegisterNodeRequest registration(BrokerConfig config, Identity identity, int clientPort) {
+    static RegisterNodeRequest registration(
+            BrokerConfig config, Identity identity, int clientPort, List<ListenerInfo> listeners) {
         int level = config.featureLevel() == 0
                 ? FeatureLevel.SUPPORTED
                 : Math.min(config.featureLevel(), FeatureLevel.SUPPORTED);
@@ -48,7 +51,8 @@ final class Startup {
                 .setNode(NodeInfo.newBuilder()
                         .setId(config.nodeId())
                         .setHost(config.advertisedHost())
-                        .setPort(clientPort)
+                        .setPort(config.defaultListener().client().advertisedOr(clientPort))
+                        .addAllListeners(listeners)
                         .setRaft(config.advertisedHost() + ":" + config.raftPort())
                         .setHttp(config.httpPort() > 0 ? config.advertisedHost() + ":" + config.httpPort() : "")
                         .setRack(config.rack())
@@ -57,7 +61,12 @@ final class Startup {
                 .build();
     }
 
-    static RaftStoreOptions storeOptions(BrokerConfig config, Path directory, Identity identity, PeerAddress self)
+    static RaftStoreOptions storeOptions(
+            BrokerConfig config,
+            Path directory,
+            Identity identity,
+            PeerAddress self,
+            UnaryOperator<NodeAddress> locations)
             throws IOException {
         RaftStoreOptions options = RaftStoreOptions.of(directory, identity.clusterId(), self);
         BrokerConfig.Storage storage = config.storage();
@@ -70,7 +79,8 @@ final class Startup {
         TransportOptions transport = options.transport()
                 .withBindTo(new InetSocketAddress(config.listenHost(), config.raftPort()))
                 .withCopyBytesPerSecond(config.limits().copyBytesPerSecond());
-        transport = transport.withConnections(transport.connections().withTls(tls(config.raftTls())));
+        transport = transport.withConnections(
+                transport.connections().withTls(tls(config.raftTls())).withLocations(new PeerLocations(locations)));
         return options.withCommitLog(log).withTransport(transport);
     }
 
@@ -95,12 +105,14 @@ final class Startup {
      * A founder starts with the table the cluster was formed with; who joined later waits to be added. The table is for the very first
      * start. Later on {@code cluster.initial} may name others, for nodes are replaced, and then it is left out.
      */
-    static MetadataOptions metadataOptions(BrokerConfig config, Identity identity) {
+    static MetadataOptions metadataOptions(BrokerConfig config, Identity identity, PeerAddress self) {
         List<InitialNode> founders = new ArrayList<>();
         if (identity.isFounder() && identity.founders().stream().allMatch(founder -> isNamed(config, founder))) {
             for (Founder founder : identity.founders()) {
-                founders.add(
-                        new InitialNode(founder.nodeId(), founder.directory(), raftAddress(config, founder.nodeId())));
+                founders.add(new InitialNode(
+                        founder.nodeId(),
+                        founder.directory(),
+                        founder.nodeId() == config.nodeId() ? self : raftAddress(config, founder.nodeId())));
             }
         }
         BrokerConfig.TopicDefaults topics = config.topicDefaults();
@@ -108,22 +120,6 @@ final class Startup {
                 .withRebuildAfter(config.limits().rebuildAfter())
                 .withSettings(new ClusterSettings(
                         topics.autoCreate(), topics.partitions(), ClusterSettings.DEFAULT.defaultReplication()));
-    }
-
-    /**
-     * A directory's replicas are known by one address for ever. Under another one the metadata leader refuses the node; and where it
-     * would be that leader itself, it would wait for one for ever.
-     */
-    static void refuseNewAddress(Identity identity, PeerAddress self, MetadataImage image) throws IdentityException {
-        PeerAddress known = image.node(identity.nodeId())
-                .flatMap(node -> node.directory(identity.directory()))
-                .map(Directory::peer)
-                .orElse(self);
-        if (!known.host().equals(self.host()) || known.port() != self.port()) {
-            throw new IdentityException("this data directory is registered with Raft address " + known.host() + ":"
-                    + known.port() + ", but the node is configured with " + self.host() + ":" + self.port()
-                    + ": restore advertised.host and raft.port; a data directory cannot change its Raft address");
-        }
     }
 
     private static boolean isNamed(BrokerConfig config, Founder founder) {
@@ -145,9 +141,7 @@ final class Startup {
     }
 
     private static PeerAddress raftAddress(BrokerConfig config, int id) {
-        if (id == config.nodeId()) {
-            return new PeerAddress(config.advertisedHost(), config.raftPort(), 0);
-        }
+
         NodeEndpoint node = config.initialNodes().stream()
                 .filter(initial -> initial.id() == id)
                 .findFirst()

@@ -3,6 +3,8 @@ package io.raftmq.broker;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.BrokerConfig.ClientTls;
 import io.raftmq.broker.config.BrokerConfig.RaftTls;
+import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.client.wire.tls.Rehearsal;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,17 +19,19 @@ final class TlsFiles {
     /** A line for each port whose files will not do, naming its key; none if all is well, or TLS is off. */
     static List<String> problems(BrokerConfig config) {
         List<String> problems = new ArrayList<>();
-        ClientTls client = config.clientTls();
-        if (!client.mode().equals(OFF)) {
-            add(
-                    problems,
-                    "client.tls",
-                    Rehearsal.of(
-                            client.certificate(),
-                            client.key(),
-                            client.trusted(),
-                            config.advertisedHost(),
-                            client.clientCertificates()));
+        for (Listener listener : config.listeners()) {
+            ClientTls client = listener.tls();
+            if (!client.mode().equals(OFF)) {
+                add(
+                        problems,
+                        listener.key(Setting.CLIENT_TLS),
+                        Rehearsal.of(
+                                client.certificate(),
+                                client.key(),
+                                client.trusted(),
+                                listener.advertisedHost(),
+                                client.clientCertificates()));
+            }
         }
         RaftTls raft = config.raftTls();
         if (!raft.mode().equals(OFF)) {

@@ -122,16 +122,6 @@ class ExitCodesTest {
         assertThat(newer.output).contains("format version 9");
     }
 
-    @Test
-    void aNodeThatHasAnotherAddressThanBefore() throws Exception {
-        try (BrokerNode node = Nodes.start(Nodes.config(1, dir.resolve("data"), Map.of()))) {
-            Nodes.await("ready", () -> node.view().notReadyBecause().isEmpty());
-        }
-        Ended moved = end(start(Map.of()));
-        assertThat(moved.code).as(moved.output).isEqualTo(3);
-        assertThat(moved.output).contains("cannot start: ", "restore advertised.host and raft.port");
-    }
-
     /** Takes the 20 s for which a node is patient that may have been started anew before its last run was missed. */
     @Test
     void aNodeIdThatAnotherLivingNodeHas() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.identity.Founder;
 import io.raftmq.broker.identity.Identity;
+import io.raftmq.store.PeerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -43,6 +44,8 @@ class StartupTest {
                         initial),
                 Map.of());
         Identity identity = Identity.fresh(1, new UUID(0, 1)).asMember("cluster", 1, FOUNDERS);
-        return Startup.metadataOptions(config, identity).initialNodes().size();
+        return Startup.metadataOptions(config, identity, new PeerAddress(config.advertisedHost(), config.raftPort(), 0))
+                .initialNodes()
+                .size();
     }
 }

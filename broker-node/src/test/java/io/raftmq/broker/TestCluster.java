@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -40,13 +41,18 @@ final class TestCluster implements AutoCloseable {
 
     /** Founds a cluster of nodes 1 to {@code founders}; waits until it serves. */
     TestCluster(Path dir, int founders, Map<String, String> more) throws Exception {
+        this(dir, founders, id -> more);
+    }
+
+    /** The same, with settings by node id. */
+    TestCluster(Path dir, int founders, IntFunction<Map<String, String>> more) throws Exception {
         this.dir = dir;
         List<String> list = new ArrayList<>();
         for (int id = 1; id <= founders; id++) {
             int raft = Nodes.freePort();
             int client = Nodes.freePort();
             list.add(id + "@127.0.0.1:" + raft + ":" + client);
-            settings.put(id, new HashMap<>(more));
+            settings.put(id, new HashMap<>(more.apply(id)));
             settings.get(id).put("client.port", Integer.toString(client));
             settings.get(id).put("raft.port", Integer.toString(raft));
         }

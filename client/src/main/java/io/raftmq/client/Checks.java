@@ -1,5 +1,6 @@
 package io.raftmq.client;
 
+import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,6 +141,10 @@ final class Checks {
         boolean digits = colon > 0 && text.substring(colon + 1).matches("[0-9]{1,5}");
         if (!digits || Integer.parseInt(text.substring(colon + 1)) > 65_535) {
             throw broken("'" + shortened(text) + "' must have the form host:port");
+        }
+        String host = text.substring(0, colon);
+        if ((host.contains(":") || host.startsWith("[")) && !NetUtil.isValidIpV6Address(host)) {
+            throw broken("'" + shortened(text) + "' must have the form host:port; write an IPv6 address as [::1]:9711");
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftmq.store;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -14,10 +15,14 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.net.Inet4Address;
+import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +86,17 @@ public final class EventLoops implements AutoCloseable {
     /** Returns the type of listening socket that these loops can serve. */
     public Class<? extends ServerChannel> serverChannelType() {
         return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    /** As {@link #listening()}. An IPv4 address gets an IPv4 socket, so that 0.0.0.0 accepts no IPv6 connections. */
+    public ServerBootstrap listening(InetSocketAddress address) {
+        if (!(address.getAddress() instanceof Inet4Address)) {
+            return listening();
+        }
+        ChannelFactory<ServerChannel> sockets = () -> EPOLL
+                ? new EpollServerSocketChannel(SocketProtocolFamily.INET)
+                : new NioServerSocketChannel(SelectorProvider.provider(), SocketProtocolFamily.INET);
+        return new ServerBootstrap().group(loops).channelFactory(sockets);
     }
 
     /** Returns a client bootstrap on {@code loop}. Host names are resolved off the loops, for each connection. */

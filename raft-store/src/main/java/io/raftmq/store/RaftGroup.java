@@ -86,6 +86,11 @@ public interface RaftGroup {
     /** The membership as this replica last saw it committed. */
     Membership membership();
 
+    /** The latest membership in this replica's log, committed or not. */
+    default Membership latestMembership() {
+        return membership();
+    }
+
     /**
      * Whether {@link #membership} is the latest configuration in this replica's log. False during a membership change,
      * including one that an earlier leader began; the final members may then differ from {@code membership()}.

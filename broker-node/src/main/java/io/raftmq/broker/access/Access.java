@@ -26,7 +26,12 @@ public final class Access {
         /** Credentials count if they are shown, and nobody needs them. */
         ACCEPT,
         /** Nothing is done for who shows none. */
-        REQUIRE
+        REQUIRE;
+
+        /** Reads a checked setting. */
+        public static Mode of(String setting) {
+            return valueOf(setting.toUpperCase(Locale.ROOT));
+        }
     }
 
     private final Mode mode;
@@ -48,7 +53,7 @@ public final class Access {
      * @throws IOException if the key's file is not as it should be
      */
     public static Access of(BrokerConfig.Access config) throws IOException {
-        Mode mode = Mode.valueOf(config.mode().toUpperCase(Locale.ROOT));
+        Mode mode = Mode.of(config.mode());
         return new Access(mode, mode == Mode.OFF ? null : new ClusterKey(ClusterKey.read(config.keyFile())));
     }
 
@@ -59,6 +64,11 @@ public final class Access {
 
     public Mode mode() {
         return mode;
+    }
+
+    /** The mode of the listener that the client came through. */
+    public Mode modeOf(Session session) {
+        return Objects.requireNonNullElse(session.listenerMode(), mode);
     }
 
     /** By which this node and others know each other; null if it has none. */

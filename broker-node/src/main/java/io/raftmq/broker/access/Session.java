@@ -24,6 +24,16 @@ public final class Session {
     private @Nullable Rights rights;
     private long sendsTo;
     private long receivesFrom;
+    private volatile Access.@Nullable Mode listenerMode;
+
+    /** Applies the access mode of the client's listener instead of the node's. */
+    public void useMode(Access.Mode mode) {
+        listenerMode = mode;
+    }
+
+    Access.@Nullable Mode listenerMode() {
+        return listenerMode;
+    }
 
     /** Whether nobody has tried to log in yet: it is done once. */
     public boolean isFresh() {

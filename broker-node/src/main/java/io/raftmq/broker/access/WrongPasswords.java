@@ -34,6 +34,6 @@ public final class WrongPasswords {
     }
 
     private static int place(InetAddress address) {
-        return Integer.remainderUnsigned(address.hashCode(), PLACES);
+        return Integer.remainderUnsigned(ClientNetwork.of(address).hashCode(), PLACES);
     }
 }

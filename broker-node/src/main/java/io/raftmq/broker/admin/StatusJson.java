@@ -38,7 +38,12 @@ final class StatusJson {
         status.put("cluster", image.clusterId());
         status.put("ready", node.notReadyBecause().isEmpty());
         status.put(
-                "client", node.config().advertisedHost() + ":" + node.server().port());
+                "client",
+                node.config().advertisedHost() + ":"
+                        + node.config()
+                                .defaultListener()
+                                .client()
+                                .advertisedOr(node.server().port()));
         status.put("raft", node.config().advertisedHost() + ":" + node.config().raftPort());
         Optional<RemotingGateway> rocketMq = node.rocketMq().get();
         status.put("namesrv", rocketMq.map(RemotingGateway::nameServerAddress).orElse(null));

@@ -68,7 +68,7 @@ public final class NodeAddresses implements AutoCloseable {
         Set<String> wanted = new HashSet<>(configured);
         image.nodes().values().stream().filter(node -> node.registered()).forEach(node -> {
             wanted.add(node.client().host());
-            wanted.add(node.peer().host());
+            wanted.add(node.raft().host());
         });
         if (!wanted.equals(hosts)) {
             hosts = Set.copyOf(wanted);

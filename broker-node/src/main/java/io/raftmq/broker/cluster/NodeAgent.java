@@ -145,6 +145,8 @@ public final class NodeAgent {
                 .setMetadataIndex(metadataIndex.getAsLong())
                 .setMaxReplicas(registration.getNode().getMaxReplicas())
                 .addAllDamaged(damagedReplicas())
+                .setRaft(registration.getNode().getRaft())
+                .addAllListeners(registration.getNode().getListenersList())
                 .build();
         gateway.call(MetaApi.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)
                 .whenCompleteAsync(

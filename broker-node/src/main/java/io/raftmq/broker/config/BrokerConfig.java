@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,8 @@ public record BrokerConfig(
         Duration shutdownTransfer,
         Optional<Path> logFile,
         RocketMq rocketMq,
-        Http http) {
+        Http http,
+        Addresses addresses) {
 
     public BrokerConfig {
         initialNodes = List.copyOf(initialNodes);
@@ -88,7 +90,8 @@ public record BrokerConfig(
                 shutdownTransfer,
                 logFile,
                 RocketMqSettings.read(new SettingValues(Map.of(), Map.of())),
-                HttpSettings.read(new SettingValues(Map.of(), Map.of())));
+                HttpSettings.read(new SettingValues(Map.of(), Map.of())),
+                Addresses.NONE);
     }
 
     /**
@@ -148,6 +151,16 @@ public record BrokerConfig(
     public record ClientTls(String mode, Path certificate, Path key, Path authority, boolean clientCertificates) {
         private static final List<String> CERTIFICATES = List.of("none", "require");
 
+        static ClientTls read(SettingValues values) {
+            return new ClientTls(
+                    values.oneOf(Setting.CLIENT_TLS, RaftTls.MODES),
+                    values.path(Setting.CLIENT_TLS_CERTIFICATE),
+                    values.path(Setting.CLIENT_TLS_KEY),
+                    values.path(Setting.CLIENT_TLS_AUTHORITY),
+                    values.oneOf(Setting.CLIENT_TLS_CLIENT_CERTIFICATES, CERTIFICATES)
+                            .equals("require"));
+        }
+
         /** Returns the CA file, or null for Java's default trust store. */
         public @Nullable Path trusted() {
             return authority.toString().isEmpty() ? null : authority;
@@ -161,7 +174,7 @@ public record BrokerConfig(
 
     /** Authentication: {@code off}, {@code accept} or {@code require}, and the file with the nodes' shared key. */
     public record Access(String mode, Path keyFile) {
-        private static final List<String> MODES = List.of("off", "accept", "require");
+        static final List<String> MODES = List.of("off", "accept", "require");
     }
 
     /** The CommitLog and its disk. Sizes are in bytes, -1 for unlimited; percentages are file system usage. */
@@ -272,6 +285,25 @@ public record BrokerConfig(
         return initialNodes.stream().filter(node -> node.id() != nodeId).toList();
     }
 
+    /** Returns the listener of {@code client.port}, which other nodes use too. */
+    public Listener defaultListener() {
+        return new Listener(
+                "",
+                listenHost,
+                advertisedHost,
+                new Listener.Port(clientPort, addresses.clientPort()),
+                new Listener.Port(rocketMq.nameServerPort(), addresses.nameServerPort()),
+                new Listener.Port(rocketMq.brokerPort(), addresses.brokerPort()),
+                clientTls,
+                access.mode());
+    }
+
+    /** Returns the default listener, then the named ones. */
+    public List<Listener> listeners() {
+        return Stream.concat(Stream.of(defaultListener()), addresses.named().stream())
+                .toList();
+    }
+
     static BrokerConfig read(SettingValues values) {
         String listenHost = values.host(Setting.LISTEN_HOST);
         String advertised = values.host(Setting.ADVERTISED_HOST);
@@ -281,13 +313,7 @@ public record BrokerConfig(
                 values.path(Setting.DATA_DIR),
                 listenHost,
                 values.integer(Setting.CLIENT_PORT),
-                new ClientTls(
-                        values.oneOf(Setting.CLIENT_TLS, RaftTls.MODES),
-                        values.path(Setting.CLIENT_TLS_CERTIFICATE),
-                        values.path(Setting.CLIENT_TLS_KEY),
-                        values.path(Setting.CLIENT_TLS_AUTHORITY),
-                        values.oneOf(Setting.CLIENT_TLS_CLIENT_CERTIFICATES, ClientTls.CERTIFICATES)
-                                .equals("require")),
+                ClientTls.read(values),
                 values.integer(Setting.RAFT_PORT),
                 new RaftTls(
                         values.oneOf(Setting.RAFT_TLS, RaftTls.MODES),
@@ -340,22 +366,18 @@ public record BrokerConfig(
                 Duration.ofMillis(values.number(Setting.SHUTDOWN_TRANSFER)),
                 logFile.toString().isEmpty() ? Optional.empty() : Optional.of(logFile),
                 RocketMqSettings.read(values),
-                HttpSettings.read(values));
+                HttpSettings.read(values),
+                ListenerSettings.read(values, listenHost, advertised.isEmpty() ? listenHost : advertised));
     }
 
     /** What one value alone cannot show. */
     void checkTogether(SettingValues values) {
-        if (advertisedHost.equals("0.0.0.0") || advertisedHost.equals("::")) {
+        if (Hosts.isWildcard(advertisedHost)) {
             values.problem(
                     Setting.ADVERTISED_HOST,
                     "is required when listen.host is " + listenHost + ": clients cannot connect to a wildcard address");
         }
-        if (advertisedHost.indexOf(':') >= 0) {
-            values.problem(
-                    Setting.ADVERTISED_HOST,
-                    "'" + advertisedHost
-                            + "': nodes communicate over IPv4; use an IPv4 address or a name that resolves to one");
-        }
+        ListenerSettings.check(this, values);
         if (!access.mode.equals("off") && access.keyFile.toString().isEmpty()) {
             values.problem(Setting.ACCESS_KEY_FILE, "is required with access=" + access.mode);
         }
@@ -388,15 +410,16 @@ public record BrokerConfig(
         if (ids != initialNodes.size()) {
             values.problem(Setting.CLUSTER_INITIAL, "contains a duplicate node id");
         }
+        int advertisedPort = defaultListener().client().advertisedOr(clientPort);
         for (NodeEndpoint node : initialNodes) {
             if (node.id() == nodeId
                     && (!node.host().equals(advertisedHost)
                             || node.raftPort() != raftPort
-                            || (clientPort != 0 && node.clientPort() != clientPort))) {
+                            || (advertisedPort != 0 && node.clientPort() != advertisedPort))) {
                 values.problem(
                         Setting.CLUSTER_INITIAL,
                         "lists " + node + ", but this node is " + nodeId + "@" + advertisedHost + ":" + raftPort + ":"
-                                + clientPort);
+                                + advertisedPort);
             }
         }
     }

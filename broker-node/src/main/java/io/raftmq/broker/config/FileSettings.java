@@ -36,7 +36,8 @@ final class FileSettings {
         entries.forEach((key, entry) -> texts.put(
                 key,
                 Setting.of(key)
-                        .filter(setting -> !environment.containsKey(setting.environmentName()))
+                        .or(() -> ListenerSettings.settingOf(key))
+                        .filter(setting -> !environment.containsKey(Setting.environmentName(key)))
                         .map(setting -> value(setting, entry))
                         .orElse("")));
     }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * A valid configuration, with what a node's process needs besides and reports about it.
@@ -24,11 +23,16 @@ public record LoadedConfig(
      * A setting's value in force.
      *
      * @param source a file and line, an environment variable, or empty
+     * @param key the setting's key, or that of a named listener's counterpart
      */
-    public record Value(Setting setting, String text, boolean isDefault, String source) {
+    public record Value(Setting setting, String text, boolean isDefault, String source, String key) {
+        public Value(Setting setting, String text, boolean isDefault, String source) {
+            this(setting, text, isDefault, source, setting.key());
+        }
+
         /** As a line of a configuration file. */
         public String assignment() {
-            return Printable.line(setting.key() + "=" + FileValue.write(text));
+            return Printable.line(key + "=" + FileValue.write(text));
         }
     }
 
@@ -80,7 +84,7 @@ public record LoadedConfig(
                 config,
                 logFileMaxBytes,
                 logFilesKept,
-                Stream.of(Setting.values()).map(values::inForce).toList(),
+                values.inForce(),
                 warnings.stream().map(Printable::line).toList());
     }
 }

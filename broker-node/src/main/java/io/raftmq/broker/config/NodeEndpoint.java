@@ -12,14 +12,15 @@ public record NodeEndpoint(int id, String host, int raftPort, int clientPort) {
     /** Reads {@code id@host:raftPort:clientPort}. */
     static NodeEndpoint parse(String text) {
         int at = text.indexOf('@');
-        String[] parts = text.substring(at + 1).split(":", -1);
+        // A colon that a closing bracket follows is part of an IPv6 address.
+        String[] parts = text.substring(at + 1).split(":(?![^\\[]*])", -1);
         if (at < 1 || parts.length != 3 || parts[0].isEmpty()) {
             throw new IllegalArgumentException("'" + text + "' is not id@host:raftPort:clientPort");
         }
         try {
             NodeEndpoint endpoint = new NodeEndpoint(
                     Integer.parseInt(text.substring(0, at)),
-                    parts[0],
+                    Hosts.standard(parts[0]),
                     Integer.parseInt(parts[1]),
                     Integer.parseInt(parts[2]));
             if (endpoint.id < 1 || isNoPort(endpoint.raftPort) || isNoPort(endpoint.clientPort)) {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Reads and checks the {@code rocketmq.*} settings. */
 final class RocketMqSettings {
-    private static final Pattern ADDRESS = Pattern.compile("[^\\s:,;]+:(\\d{1,5})");
+    private static final Pattern ADDRESS = Pattern.compile("(?:[^\\s:,;]+|\\[[0-9a-fA-F:.]+]):(\\d{1,5})");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_-]{1,100}");
     private static final int MAX_PORT = 65_535;
 

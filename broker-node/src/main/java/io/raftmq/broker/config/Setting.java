@@ -42,7 +42,7 @@ public enum Setting {
             "listen.host",
             ValueKind.HOST,
             "127.0.0.1",
-            "The address all ports are bound to; 0.0.0.0 binds every interface."),
+            "The address all ports are bound to; 0.0.0.0 binds every IPv4 interface, [::] every IPv4 and IPv6 interface."),
     CLIENT_PORT(
             "client.port", ValueKind.INTEGER, "9711", 0, 65_535, "Port for clients. 0 picks a free port (for tests)."),
     CLIENT_TLS(
@@ -153,6 +153,18 @@ public enum Setting {
             "",
             "The address at which other nodes and clients reach this node. Empty: listen.host, which"
                     + " then must not be a wildcard address."),
+    ADVERTISED_PORT(
+            "advertised.port",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            65_535,
+            "The port at which other nodes and clients reach client.port, if a port mapping changes it. 0: client.port."),
+    LISTENERS(
+            "listeners",
+            ValueKind.TEXT,
+            "",
+            "Comma-separated names of further listeners for clients, each with its own ports, advertised address, TLS and access mode in listener.NAME.* (see docs/operations/addresses.md)."),
     RACK(
             "rack",
             ValueKind.TEXT,
@@ -172,6 +184,20 @@ public enum Setting {
             0,
             65_535,
             "Broker port for RocketMQ clients, opened together with rocketmq.namesrv.port. 0 takes a free port."),
+    ROCKETMQ_NAMESRV_ADVERTISED_PORT(
+            "rocketmq.namesrv.advertised-port",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            65_535,
+            "The port at which clients reach rocketmq.namesrv.port, if a port mapping changes it. 0: the same."),
+    ROCKETMQ_BROKER_ADVERTISED_PORT(
+            "rocketmq.broker.advertised-port",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            65_535,
+            "The port at which clients reach rocketmq.broker.port, if a port mapping changes it. 0: the same."),
     ROCKETMQ_PORT_FALLBACK(
             "rocketmq.port-fallback",
             ValueKind.BOOLEAN,
@@ -524,6 +550,10 @@ public enum Setting {
 
     /** The name in the environment: {@code RAFTMQ_} and the key in capitals, its dots and dashes as underscores. */
     public String environmentName() {
+        return environmentName(key);
+    }
+
+    static String environmentName(String key) {
         return "RAFTMQ_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 

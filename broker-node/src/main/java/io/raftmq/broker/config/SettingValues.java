@@ -17,7 +17,13 @@ import java.util.stream.Stream;
 /** The texts of all settings, from file, environment and defaults, read one by one while problems are collected. */
 final class SettingValues {
     private final Map<Setting, String> texts = new EnumMap<>(Setting.class);
-    private final List<String> problems = new ArrayList<>();
+    private final List<String> problems;
+    private final Map<String, String> file;
+    private final Map<String, String> environment;
+    /** The named listener whose settings these are; empty for the node's. */
+    private final String listener;
+
+    private final List<SettingValues> listeners = new ArrayList<>();
     private final Map<String, String> sources;
 
     SettingValues(Map<String, String> file, Map<String, String> environment) {
@@ -26,11 +32,17 @@ final class SettingValues {
 
     /** @param places the file and line of each key */
     SettingValues(Map<String, String> file, Map<String, String> places, Map<String, String> environment) {
+        this.file = file;
+        this.environment = environment;
+        listener = "";
+        problems = new ArrayList<>();
         sources = new HashMap<>(places);
+        Set<String> declared = split(environment.getOrDefault(
+                Setting.LISTENERS.environmentName(), file.getOrDefault(Setting.LISTENERS.key(), "")));
         file.keySet().stream()
                 .sorted()
                 .filter(key -> Setting.of(key).isEmpty())
-                .forEach(key -> problem(key, UnknownKeys.explain(key)));
+                .forEach(key -> checkListenerKey(key, declared));
         for (Setting setting : Setting.values()) {
             if (environment.containsKey(setting.environmentName())) {
                 sources.put(setting.key(), setting.environmentName());
@@ -46,21 +58,83 @@ final class SettingValues {
         }
     }
 
-    void problem(Setting setting, String what) {
-        problem(setting.key(), what);
+    private SettingValues(SettingValues node, String listener, Map<Setting, String> defaults) {
+        this.listener = listener;
+        file = node.file;
+        environment = node.environment;
+        problems = node.problems;
+        sources = node.sources;
+        defaults.forEach((setting, fallback) -> {
+            String variable = Setting.environmentName(key(setting));
+            if (environment.containsKey(variable)) {
+                sources.put(key(setting), variable);
+            }
+            texts.put(
+                    setting,
+                    environment
+                            .getOrDefault(variable, file.getOrDefault(key(setting), fallback))
+                            .strip());
+        });
     }
 
-    private void problem(String key, String what) {
+    /** The values of a named listener, under the default listener's settings. Its problems are collected here. */
+    SettingValues ofListener(String name, Map<Setting, String> defaults) {
+        SettingValues values = new SettingValues(this, name, defaults);
+        listeners.add(values);
+        return values;
+    }
+
+    private void checkListenerKey(String key, Set<String> declared) {
+        String name = ListenerSettings.nameIn(key);
+        if (name.isEmpty()) {
+            problem(key, UnknownKeys.explain(key));
+        } else if (ListenerSettings.settingOf(key).isEmpty()) {
+            problem(
+                    key,
+                    "unknown setting"
+                            + NearestName.of(key, ListenerSettings.keys(name))
+                                    .map(near -> "; did you mean " + near + "?")
+                                    .orElse(""));
+        } else if (!declared.contains(name)) {
+            problem(key, "add '" + name + "' to the setting listeners");
+        }
+    }
+
+    private String key(Setting setting) {
+        return listener.isEmpty() ? setting.key() : ListenerSettings.key(listener, setting);
+    }
+
+    /** Every setting of the node, then the settings that were given for its named listeners. */
+    List<LoadedConfig.Value> inForce() {
+        return Stream.concat(
+                        Stream.of(Setting.values()).map(this::inForce),
+                        listeners.stream().flatMap(SettingValues::given))
+                .toList();
+    }
+
+    private Stream<LoadedConfig.Value> given() {
+        return texts.keySet().stream()
+                .filter(setting -> !text(setting).isEmpty()
+                        && (file.containsKey(key(setting)) || sources.containsKey(key(setting))))
+                .map(this::inForce);
+    }
+
+    void problem(Setting setting, String what) {
+        problem(key(setting), what);
+    }
+
+    void problem(String key, String what) {
         problems.add(key + ": " + what + (sources.containsKey(key) ? " (" + sources.get(key) + ")" : ""));
     }
 
     /** A valid setting in its standard spelling; a path is absolute. */
-    LoadedConfig.Value inForce(Setting setting) {
+    private LoadedConfig.Value inForce(Setting setting) {
         String text = standard(setting, text(setting));
-        boolean isDefault = setting.defaultText()
-                .filter(fallback -> standard(setting, fallback).equals(text))
-                .isPresent();
-        return new LoadedConfig.Value(setting, text, isDefault, sources.getOrDefault(setting.key(), ""));
+        boolean isDefault = listener.isEmpty()
+                && setting.defaultText()
+                        .filter(fallback -> standard(setting, fallback).equals(text))
+                        .isPresent();
+        return new LoadedConfig.Value(setting, text, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
     }
 
     private static String standard(Setting setting, String text) {
@@ -82,11 +156,19 @@ final class SettingValues {
     /** A host; a port after it is a problem, and is left out. */
     String host(Setting setting) {
         String text = text(setting);
-        if (!text.matches("[^:]+:\\d+")) {
-            return text;
+        if (!text.matches("([^:]+|\\[.*]):\\d+")) {
+            try {
+                texts.put(setting, Hosts.standard(text));
+            } catch (IllegalArgumentException e) {
+                problem(setting, String.valueOf(e.getMessage()));
+            }
+            return text(setting);
         }
-        problem(setting, "'" + text + "' must be a host without a port; set the port with client.port");
-        return text.substring(0, text.indexOf(':'));
+        problem(
+                setting,
+                "'" + text + "' must be a host without a port; set the port with "
+                        + key(setting == Setting.ADVERTISED_HOST ? Setting.ADVERTISED_PORT : Setting.CLIENT_PORT));
+        return text.substring(0, text.lastIndexOf(':'));
     }
 
     List<String> problems() {
@@ -156,7 +238,11 @@ final class SettingValues {
 
     /** The parts of a list separated by commas. */
     Set<String> names(Setting setting) {
-        return Stream.of(text(setting).split(",", -1))
+        return split(text(setting));
+    }
+
+    private static Set<String> split(String list) {
+        return Stream.of(list.split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());

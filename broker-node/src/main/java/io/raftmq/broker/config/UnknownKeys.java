@@ -68,8 +68,8 @@ final class UnknownKeys {
             case "broker.id" -> "node.id";
             case "broker.rack" -> "rack";
             case "log.dir", "log.dirs", "metadata.log.dir" -> "data.dir";
-            case "listeners" -> "listen.host and client.port";
-            case "advertised.listeners" -> "advertised.host";
+
+            case "advertised.listeners" -> "advertised.host and advertised.port";
             case "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect" ->
                 "cluster.initial";
             case "log.retention.hours", "log.retention.minutes", "log.retention.ms" ->

@@ -82,7 +82,7 @@ public final class WebServer implements AutoCloseable {
                 pool("http-monitoring", 2, Math.min(QUEUED, connections / 8)),
                 connections * 3 / 4);
         ConnectionTable table = new ConnectionTable(connections, settings.maxRequestBytes());
-        ChannelFuture bound = loops.listening()
+        ChannelFuture bound = loops.listening(address)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override

@@ -162,7 +162,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Replaces a file as a whole; it is on the disk when this returns. */
-    private static void writeSynced(Path file, String text) throws IOException {
+    static void writeSynced(Path file, String text) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
                 fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {

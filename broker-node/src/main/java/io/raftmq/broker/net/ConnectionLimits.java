@@ -1,11 +1,12 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.broker.access.ClientNetwork;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Counts open connections, in all and by address. Thread-safe. */
+/** Counts open connections, in all, by address and by IPv6 /64 network. Thread-safe. */
 final class ConnectionLimits {
     /** This part of them is kept for the cluster's nodes, which clients must not shut out. */
     private static final int PART_FOR_NODES = 16;
@@ -13,6 +14,7 @@ final class ConnectionLimits {
     private final int most;
     private final int mostPerAddress;
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
+    private final Map<InetAddress, Integer> byNetwork = new HashMap<>();
     private int open;
 
     ConnectionLimits(int most, int mostPerAddress) {
@@ -27,14 +29,19 @@ final class ConnectionLimits {
                     false, "the node has reached its limit of " + most + " open connections; close unused clients");
         }
         int fromThere = byAddress.getOrDefault(address, 0);
-        if (fromThere >= mostPerAddress) {
+        InetAddress network = ClientNetwork.of(address);
+        // Nodes often share their /64 with clients, which must not lock them out.
+        if (fromThere >= mostPerAddress
+                || (byNetwork.getOrDefault(network, 0) >= mostPerAddress && !isNode.test(address))) {
             return new Admission(
                     false,
-                    mostPerAddress
-                            + " connections are open from this address, which is the limit; close unused clients");
+                    mostPerAddress + " connections are open from this address"
+                            + (network.equals(address) ? "" : "'s /64 network")
+                            + ", which is the limit; close unused clients");
         }
         open++;
         byAddress.put(address, fromThere + 1);
+        byNetwork.merge(network, 1, Integer::sum);
         return new Admission(true, "");
     }
 
@@ -42,6 +49,7 @@ final class ConnectionLimits {
     synchronized void leave(InetAddress address) {
         open--;
         byAddress.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null);
+        byNetwork.computeIfPresent(ClientNetwork.of(address), (key, count) -> count > 1 ? count - 1 : null);
     }
 
     synchronized int open() {

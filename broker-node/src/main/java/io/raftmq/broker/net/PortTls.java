@@ -7,6 +7,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.client.wire.tls.RenewedIdentity;
 import io.raftmq.client.wire.tls.TlsSide;
 import java.io.IOException;
@@ -64,18 +66,27 @@ public final class PortTls implements AutoCloseable {
      * @throws IOException naming the file that cannot be used, and why
      */
     public static PortTls of(BrokerConfig.ClientTls settings) throws IOException {
+        return of(settings, "client.tls", !settings.mode().equals("accept"));
+    }
+
+    /** For a named listener, which makes no connections. */
+    public static PortTls of(Listener listener) throws IOException {
+        return of(listener.tls(), listener.key(Setting.CLIENT_TLS), false);
+    }
+
+    private static PortTls of(BrokerConfig.ClientTls settings, String key, boolean calls) throws IOException {
         if (settings.mode().equals("off")) {
             return off();
         }
         try {
             RenewedIdentity node = new RenewedIdentity(settings.certificate(), settings.key());
-            boolean calls = !settings.mode().equals("accept");
+
             return new PortTls(
                     TlsSide.listening(node, settings.clientCertificates() ? settings.trusted() : null),
                     calls ? TlsSide.calling(node, settings.trusted()) : null,
                     settings.mode().equals("require"));
         } catch (IOException e) {
-            throw new IOException("client.tls: " + e.getMessage(), e);
+            throw new IOException(key + ": " + e.getMessage(), e);
         }
     }
 

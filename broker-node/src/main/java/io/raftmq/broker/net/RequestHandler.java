@@ -13,6 +13,9 @@ public interface RequestHandler {
      */
     void handle(Call call);
 
+    /** Called once for each connection, before its first request. */
+    default void opened(Caller connection) {}
+
     /** Whether a node of the cluster may call from there: some connections are kept for those. */
     default boolean isNode(InetAddress address) {
         return false;

@@ -15,6 +15,8 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FrameDecoder;
 import io.raftmq.client.wire.FrameEncoder;
@@ -25,6 +27,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,7 +42,7 @@ public final class WireServer implements AutoCloseable {
 
     private final BrokerConfig.Net settings;
     private final PortTls tls;
-    private final RequestHandler handler;
+    private final Map<String, PortTls> namedTls = new ConcurrentHashMap<>();
     private final ConnectionLimits limits;
     private final RequestMemory memory;
     private final ArrivalRoom arrivals;
@@ -62,12 +67,12 @@ public final class WireServer implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.tls = tls;
-        this.handler = handler;
+
         this.limits = new ConnectionLimits(settings.maxConnections(), settings.maxConnectionsPerAddress());
         this.memory = new RequestMemory(settings.maxRequestMemory());
         this.arrivals = new ArrivalRoom(memory.bound(), System::nanoTime);
         this.loops = loops;
-        this.listener = bind(host, port, "client.port", true, this::accept);
+        this.listener = bind(host, port, "client.port", true, channel -> accept(channel, tls, handler));
     }
 
     /**
@@ -77,9 +82,35 @@ public final class WireServer implements AutoCloseable {
      * @throws IOException if the port cannot be bound
      */
     public PortListener listen(String host, int port, String setting, Protocol protocol) throws IOException {
+        return listen("", host, port, setting, protocol);
+    }
+
+    /**
+     * Binds the client port of a named listener. It shares this server's limits, and is closed with it.
+     *
+     * @param listenerTls stays the caller's
+     * @return the bound port
+     */
+    public int listen(Listener named, PortTls listenerTls, RequestHandler handler) throws IOException {
+        Channel socket = bind(
+                named.host(),
+                named.client().port(),
+                named.key(Setting.CLIENT_PORT),
+                true,
+                channel -> accept(channel, listenerTls, handler));
+        PortListener port = new PortListener(socket, connections);
+        others.add(port);
+        namedTls.put(named.name(), listenerTls);
+        return port.port();
+    }
+
+    /** Binds a port for another protocol, with the TLS settings of a listener; an empty name is the default listener. */
+    public PortListener listen(String listenerName, String host, int port, String setting, Protocol protocol)
+            throws IOException {
+        PortTls portTls = listenerName.isEmpty() ? tls : Objects.requireNonNull(namedTls.get(listenerName));
         ChannelGroup group = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-        PortListener other =
-                new PortListener(bind(host, port, setting, false, channel -> accept(channel, group, protocol)), group);
+        PortListener other = new PortListener(
+                bind(host, port, setting, false, channel -> accept(channel, portTls, group, protocol)), group);
         others.add(other);
         return other;
     }
@@ -146,7 +177,8 @@ public final class WireServer implements AutoCloseable {
 
     private Channel bind(String host, int port, String setting, boolean acceptNow, Consumer<SocketChannel> accept)
             throws IOException {
-        var bound = loops.listening()
+        InetSocketAddress address = new InetSocketAddress(host, port);
+        var bound = loops.listening(address)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, acceptNow)
@@ -160,7 +192,7 @@ public final class WireServer implements AutoCloseable {
                         accept.accept(channel);
                     }
                 })
-                .bind(host, port)
+                .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
@@ -171,7 +203,7 @@ public final class WireServer implements AutoCloseable {
         return bound.channel();
     }
 
-    private void accept(SocketChannel channel) {
+    private void accept(SocketChannel channel, PortTls tls, RequestHandler handler) {
         InetSocketAddress remote = channel.remoteAddress();
         if (remote == null) { // it was gone before it could be served
             channel.close();
@@ -204,7 +236,7 @@ public final class WireServer implements AutoCloseable {
                                 new ConnectionHandler(handler, connection, counters)));
     }
 
-    private void accept(SocketChannel channel, ChannelGroup group, Protocol protocol) {
+    private void accept(SocketChannel channel, PortTls tls, ChannelGroup group, Protocol protocol) {
         InetSocketAddress remote = channel.remoteAddress();
         // The connections that are reserved for nodes are of no use to another protocol.
         if (remote == null
@@ -225,6 +257,7 @@ public final class WireServer implements AutoCloseable {
         Connection connection =
                 new Connection(channel, address, memory, settings.maxInFlight(), settings.maxInFlightBytes());
         channel.attr(CONNECTION).set(connection);
+        logins.opened(connection);
         Arrival arrival = new Arrival(connection, logins, arrivals);
         channel.closeFuture().addListener(closed -> arrival.ended());
         long idle = settings.idleClose().toMillis();

@@ -4,6 +4,7 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Which handler answers which api. */
@@ -31,6 +32,13 @@ public final class ApiTable {
             }
         }
         return new ApiTable(handlers);
+    }
+
+    /** This table with one API's handler wrapped. */
+    public ApiTable wrapping(ApiKey api, UnaryOperator<ApiHandler> wrapper) {
+        ApiTable wrapped = new ApiTable(handlers);
+        wrapped.handlers.computeIfPresent(api, (key, handler) -> wrapper.apply(handler));
+        return wrapped;
     }
 
     @Nullable

@@ -40,18 +40,17 @@ final class Guard {
         if (rule.who() == Who.ANYBODY) {
             return;
         }
-        if (access.mode() == Access.Mode.OFF) {
+        Session session = call.caller().session();
+        Access.Mode mode = access.modeOf(session);
+        if (mode == Access.Mode.OFF) {
             refuseUsersIfOff(api, rule);
             return;
         }
-        Session session = call.caller().session();
         MetadataImage image = access.image();
         Rights rights = session.rights(image);
         if (rights != null) {
             check(api, rule, call, new Authorizer(rights, image, session));
-        } else if (access.mode() == Access.Mode.REQUIRE
-                || !session.isFresh()
-                || rule.who() == Who.KNOWN_ADMINISTRATOR) {
+        } else if (mode == Access.Mode.REQUIRE || !session.isFresh() || rule.who() == Who.KNOWN_ADMINISTRATOR) {
             access.counters().forbidden();
             throw new InvalidRequestException(ErrorCode.UNAUTHENTICATED, whoAreYou(session, rule));
         }
@@ -59,7 +58,7 @@ final class Guard {
 
     /** Whether somebody has yet to log in, where everybody must. */
     boolean isStranger(Session session) {
-        return access.mode() == Access.Mode.REQUIRE && session.principal() == null;
+        return access.modeOf(session) == Access.Mode.REQUIRE && session.principal() == null;
     }
 
     /**

@@ -32,6 +32,8 @@ public final class ForwardHandler implements ApiHandler {
         String user = request.getUser();
         if (!user.isEmpty() && access.mode() != Access.Mode.OFF) {
             session.ended(new Principal(user, access.verifier(user, access.image())));
+        } else if (request.getAnonymousAllowed() && access.mode() == Access.Mode.REQUIRE) {
+            session.useMode(Access.Mode.ACCEPT);
         }
         dispatcher.handle(new ForwardedCall(call, api, request, session));
     }

@@ -33,7 +33,7 @@ final class Forwarder {
     <T> CompletableFuture<Response<T>> forward(Endpoint to, Caller caller, Request<T> request, Target target) {
         Principal user = caller.session().principal();
         // Only the name is forwarded, so the credentials are checked here.
-        if (user == null ? access.mode() == Access.Mode.REQUIRE : user.in(access.image()) == null) {
+        if (user == null ? access.modeOf(caller.session()) == Access.Mode.REQUIRE : user.in(access.image()) == null) {
             return CompletableFuture.failedFuture(new CallFailedException(
                     ErrorCode.UNAUTHENTICATED, "the client is not authenticated, or its user was deleted or changed"));
         }
@@ -43,6 +43,7 @@ final class Forwarder {
                 .setClientId(caller.clientId())
                 .setAddress(caller.origin())
                 .setUser(user == null ? "" : user.name())
+                .setAnonymousAllowed(user == null && access.modeOf(caller.session()) != access.mode())
                 .build();
         int link = target.waitMs() == 0
                 ? SHORT_LINK

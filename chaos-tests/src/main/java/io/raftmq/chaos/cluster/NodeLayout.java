@@ -9,8 +9,11 @@ import java.nio.file.Path;
  * @param home its directory under the cluster's: configuration and data
  */
 public record NodeLayout(int id, String host, int clientPort, int raftPort, int httpPort, Path home) {
-    /** The address all local nodes listen on. */
-    public static final String HOST = "127.0.0.1";
+    /** The address all local nodes listen on, as in {@code deploy/cluster}; an IPv6 address is in brackets. */
+    public static final String HOST = System.getenv()
+            .getOrDefault("RAFTMQ_CLUSTER_HOST", "")
+            .replaceFirst("^$", "127.0.0.1")
+            .replaceFirst("^[^\\[]*:.*", "[$0]");
 
     /** Its configuration file. */
     public Path config() {

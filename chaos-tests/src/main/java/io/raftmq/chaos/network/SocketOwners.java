@@ -16,6 +16,10 @@ import java.util.function.Supplier;
 /** Knows the processes of the nodes, and reads in {@code /proc} which of them has a connection's other end. */
 public final class SocketOwners implements Source {
     private static final Path TABLE = Path.of("/proc/net/tcp");
+    private static final Path IPV6_TABLE = Path.of("/proc/net/tcp6");
+    /** How that table begins an IPv4 address on a dual-stack socket. */
+    private static final String MAPPED = "0000000000000000FFFF0000";
+
     private static final int LOCAL = 1;
     private static final int REMOTE = 2;
     private static final int INODE = 9;
@@ -35,7 +39,10 @@ public final class SocketOwners implements Source {
     @Override
     public int of(InetSocketAddress from, InetSocketAddress to) {
         try {
-            Optional<String> inode = inodeOf(hex(from), hex(to));
+            Optional<String> inode = inodeOf(TABLE, hex(from), hex(to));
+            if (inode.isEmpty() && Files.isReadable(IPV6_TABLE)) {
+                inode = inodeOf(IPV6_TABLE, MAPPED + hex(from), MAPPED + hex(to));
+            }
             if (inode.isPresent()) {
                 Path socket = Path.of("socket:[" + inode.get() + "]");
                 for (Map.Entry<Integer, Long> node : pids.get().entrySet()) {
@@ -50,8 +57,8 @@ public final class SocketOwners implements Source {
         }
     }
 
-    private static Optional<String> inodeOf(String local, String remote) throws IOException {
-        List<String> lines = Files.readAllLines(TABLE);
+    private static Optional<String> inodeOf(Path table, String local, String remote) throws IOException {
+        List<String> lines = Files.readAllLines(table);
         return lines.stream()
                 .map(line -> line.strip().split("\\s+"))
                 .filter(field -> field.length > INODE && field[LOCAL].equals(local) && field[REMOTE].equals(remote))

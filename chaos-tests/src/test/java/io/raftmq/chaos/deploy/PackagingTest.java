@@ -2,6 +2,8 @@ package io.raftmq.chaos.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +44,7 @@ class PackagingTest {
     }
 
     @Test
-    void composeStartsThreeNodesThatKnowEachOther() throws IOException {
+    void composeStartsThreeNodesThatKnowEachOther() throws Exception {
         Map<String, Object> compose = new Yaml(new SafeConstructor(new LoaderOptions()))
                 .load(Files.readString(Script.DEPLOY.resolve("container/compose.yaml")));
         Map<String, Object> services = map(compose.get("services"));
@@ -58,9 +60,27 @@ class PackagingTest {
             assertThat(context.normalize()).isEqualTo(REPOSITORY);
         }
         assertThat(map(compose.get("volumes"))).hasSize(3);
-        Map<String, Object> first = map(services.get("raftmq-1"));
-        assertThat(String.valueOf(first.get("ports")))
-                .contains(map(first.get("environment")).get("RAFTMQ_ROCKETMQ_SHARED_ADDRESS") + ":10911", ":9876");
+        for (Object service : services.values()) {
+            assertPublishesItsHostListener(map(service));
+        }
+    }
+
+    private static void assertPublishesItsHostListener(Map<String, Object> service) throws Exception {
+        Map<String, String> environment = new HashMap<>();
+        map(service.get("environment")).forEach((name, value) -> environment.put(name, withDefaults(value)));
+        Listener host = BrokerConfig.of(
+                        Map.of("node.id", "9", "data.dir", "data", "rocketmq.namesrv.port", "9876"), environment)
+                .addresses()
+                .named()
+                .get(0);
+        for (Listener.Port port : List.of(host.client(), host.nameServer(), host.broker())) {
+            assertThat(withDefaults(service.get("ports")))
+                    .contains(host.advertisedHost() + ":" + port.advertised() + ":" + port.port());
+        }
+    }
+
+    private static String withDefaults(Object value) {
+        return String.valueOf(value).replaceAll("\\$\\{\\w+:-(\\d+)}", "$1");
     }
 
     @Test

@@ -29,7 +29,8 @@ public record Node(
         boolean alive,
         boolean draining,
         int maxFeatureLevel,
-        int maxReplicas) {
+        int maxReplicas,
+        NodeEndpoints endpoints) {
     public Node {
         directories = List.copyOf(directories);
         if (directories.isEmpty()) {
@@ -48,7 +49,7 @@ public record Node(
             boolean alive,
             boolean draining,
             int maxFeatureLevel) {
-        this(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, 0);
+        this(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, 0, NodeEndpoints.NONE);
     }
 
     /** The directory it runs on now. */
@@ -87,14 +88,46 @@ public record Node(
     }
 
     public Node withAlive(boolean nowAlive) {
-        return new Node(id, directories, client, http, rack, epoch, nowAlive, draining, maxFeatureLevel, maxReplicas);
+        return new Node(
+                id,
+                directories,
+                client,
+                http,
+                rack,
+                epoch,
+                nowAlive,
+                draining,
+                maxFeatureLevel,
+                maxReplicas,
+                endpoints);
     }
 
     public Node withDraining(boolean nowDraining) {
-        return new Node(id, directories, client, http, rack, epoch, alive, nowDraining, maxFeatureLevel, maxReplicas);
+        return new Node(
+                id,
+                directories,
+                client,
+                http,
+                rack,
+                epoch,
+                alive,
+                nowDraining,
+                maxFeatureLevel,
+                maxReplicas,
+                endpoints);
     }
 
     public Node withMaxReplicas(int limit) {
-        return new Node(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit);
+        return new Node(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit, endpoints);
+    }
+
+    public Node withEndpoints(NodeEndpoints other) {
+        return new Node(
+                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, maxReplicas, other);
+    }
+
+    /** Where its Raft transport listens. */
+    public Endpoint raft() {
+        return endpoints.hasMoved() ? endpoints.movedRaft() : Endpoint.of(peer());
     }
 }

@@ -72,7 +72,7 @@ public final class RouteAnswers {
                 .setId(node.id())
                 .setHost(node.client().host())
                 .setPort(node.client().port())
-                .setRaft(node.peer().host() + ":" + node.peer().port())
+                .setRaft(node.raft().toString())
                 .setHttp(node.http())
                 .setRack(node.rack())
                 .setAlive(node.alive())

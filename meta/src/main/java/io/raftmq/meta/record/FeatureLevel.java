@@ -35,6 +35,9 @@ public final class FeatureLevel {
     /** From here on users can have the observe grant. */
     public static final int OBSERVERS = 3;
 
+    /** From here on nodes can have named listeners, IPv6 addresses, and a Raft address other than their first. */
+    public static final int ADDRESSES = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

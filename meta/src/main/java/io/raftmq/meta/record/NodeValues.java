@@ -3,8 +3,10 @@ package io.raftmq.meta.record;
 import io.raftmq.meta.model.Directory;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.NodeEndpoints;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.proto.DirectoryValue;
+import io.raftmq.meta.proto.ListenerValue;
 import io.raftmq.meta.proto.NodeValue;
 import io.raftmq.meta.proto.Peer;
 import io.raftmq.meta.proto.ReplicaList;
@@ -13,6 +15,7 @@ import io.raftmq.store.PeerAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -93,6 +96,15 @@ public final class NodeValues {
                 .setDraining(node.draining())
                 .setMaxFeatureLevel(node.maxFeatureLevel())
                 .setMaxReplicas(node.maxReplicas())
+                .addAllListeners(new TreeMap<>(node.endpoints().listeners())
+                        .entrySet().stream()
+                                .map(listener -> ListenerValue.newBuilder()
+                                        .setName(listener.getKey())
+                                        .setHost(listener.getValue().host())
+                                        .setPort(listener.getValue().port())
+                                        .build())
+                                .toList())
+                .setMovedRaft(node.endpoints().hasMoved() ? node.raft().toString() : "")
                 .build();
     }
 
@@ -107,6 +119,12 @@ public final class NodeValues {
                 value.getAlive(),
                 value.getDraining(),
                 value.getMaxFeatureLevel(),
-                value.getMaxReplicas());
+                value.getMaxReplicas(),
+                new NodeEndpoints(
+                        value.getMovedRaft().isEmpty() ? Endpoint.UNKNOWN : Endpoint.parse(value.getMovedRaft()),
+                        value.getListenersList().stream()
+                                .collect(Collectors.toMap(
+                                        ListenerValue::getName,
+                                        listener -> new Endpoint(listener.getHost(), listener.getPort())))));
     }
 }

@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.RemoveNodeResponse;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.NodeEndpoints;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.proto.FeatureLevelRaised;
@@ -68,6 +69,9 @@ final class NodeRules {
         Node node = current(image, request.getNodeId(), request.getEpoch());
         Bounds.atMost("corrupt replicas", request.getDamagedCount(), Bounds.MAX_DAMAGED);
         int limit = replicaLimit(request.getMaxReplicas());
+        NodeEndpoints endpoints = request.getRaft().isEmpty()
+                ? node.endpoints()
+                : Registration.endpoints(node, request.getRaft(), request.getListenersList(), image);
         memory.reports().declared(node.id(), limit);
         memory.nodes().heard(node.id(), now);
         memory.reports()
@@ -79,6 +83,13 @@ final class NodeRules {
                         request.getDiskUsedPercent(),
                         now);
         List<MetaRecord> records = new ArrayList<>();
+        if (!endpoints.equals(
+                node.endpoints())) { // it registered before the level was raised; first, as it replaces the whole node
+            records.add(MetaRecord.newBuilder()
+                    .setNodeRegistered(
+                            NodeRegistered.newBuilder().setNode(NodeValues.of(node.withEndpoints(endpoints))))
+                    .build());
+        }
         if (!node.alive()) {
             records.add(liveness(node, true).build());
         }

@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.model.Directory;
@@ -8,9 +9,13 @@ import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.NodeEndpoints;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.PeerAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -19,6 +24,8 @@ import java.util.UUID;
  * directory gets one that nobody ever had, since what it does not remember it must not vote on.
  */
 final class Registration {
+    private static final int MAX_LISTENERS = 8;
+
     private Registration() {}
 
     /** The node as it is after the registration, or a refusal. */
@@ -31,6 +38,7 @@ final class Registration {
                 info.getHttp().isEmpty() ? "" : endpoint("http", info.getHttp()).toString();
         UUID directory = uuid(request.getDirectory());
         checkLevel(info, image);
+        checkIpv6(info.getId(), client.isIpv6() || raft.isIpv6() || http.startsWith("["), image);
         checkEndpointFree(info.getId(), raft, image);
 
         Optional<Node> known = image.node(info.getId());
@@ -38,7 +46,7 @@ final class Registration {
             Bounds.atMost("nodes", image.nodes().size() + 1, Bounds.MAX_NODES);
         }
         known.ifPresent(node -> checkNotRunning(node, directory, liveness, now));
-        return new Node(
+        Node node = new Node(
                 info.getId(),
                 directories(known, directory, raft, image),
                 client,
@@ -48,6 +56,36 @@ final class Registration {
                 true,
                 known.map(Node::draining).orElse(false),
                 info.getMaxFeatureLevel());
+        return node.withEndpoints(endpoints(node, info.getRaft(), info.getListenersList(), image));
+    }
+
+    /** What is recorded of a node's further addresses. Below their feature level nothing is: older nodes would drop it in replay. */
+    static NodeEndpoints endpoints(Node node, String raftAddress, List<ListenerInfo> listeners, MetadataImage image) {
+        Bounds.atMost("listeners", listeners.size(), MAX_LISTENERS);
+        Map<String, Endpoint> byName = new HashMap<>();
+        for (ListenerInfo listener : listeners) {
+            Bounds.check(
+                    listener.getName().matches("[a-z][a-z0-9]{0,31}"),
+                    "invalid listener name: " + Bounds.quoted(listener.getName()));
+            byName.put(listener.getName(), endpoint("listener", listener.getHost() + ":" + listener.getPort()));
+        }
+        Endpoint raft = endpoint("raft", raftAddress);
+        return image.featureLevel() < FeatureLevel.ADDRESSES
+                ? NodeEndpoints.NONE
+                : new NodeEndpoints(raft.equals(Endpoint.of(node.peer())) ? Endpoint.UNKNOWN : raft, byName);
+    }
+
+    /** Older nodes cannot replay an IPv6 address. A cluster that was formed with one has no such nodes. */
+    private static void checkIpv6(int id, boolean usesIpv6, MetadataImage image) {
+        if (usesIpv6
+                && image.featureLevel() < FeatureLevel.ADDRESSES
+                && image.nodes().values().stream().noneMatch(node -> node.raft().isIpv6())) {
+            throw new MetaException(
+                    ErrorCode.FEATURE_LEVEL,
+                    "node " + id + " advertises an IPv6 address, which needs feature level " + FeatureLevel.ADDRESSES
+                            + ": upgrade all nodes on IPv4, then run raftmq cluster alter --feature-level "
+                            + FeatureLevel.ADDRESSES);
+        }
     }
 
     private static List<Directory> directories(Optional<Node> known, UUID id, Endpoint raft, MetadataImage image) {
@@ -55,10 +93,14 @@ final class Registration {
                 new ArrayList<>(known.map(Node::directories).orElse(List.of()));
         Optional<Directory> remembered = known.flatMap(node -> node.directory(id));
         Directory current = remembered.orElseGet(() -> new Directory(id, nextPeer(raft, image)));
-        if (!current.peer().host().equals(raft.host()) || current.peer().port() != raft.port()) {
-            throw Bounds.invalid("this data directory is registered with Raft address "
-                    + current.peer().host() + ":" + current.peer().port() + ", not " + raft
-                    + ": restore advertised.host and raft.port");
+        Endpoint registered = known.filter(node -> node.directory().equals(current))
+                .map(Node::raft)
+                .orElse(Endpoint.of(current.peer()));
+        if (!registered.equals(raft) && image.nodes().size() > 1) {
+            throw Bounds.invalid(
+                    "this data directory is registered with Raft address "
+                            + registered + ", not " + raft
+                            + ": restore advertised.host and raft.port. Only the node of a single-node cluster can change its Raft address");
         }
         directories.remove(current);
         directories.add(current);
@@ -95,9 +137,11 @@ final class Registration {
 
     private static void checkEndpointFree(int id, Endpoint raft, MetadataImage image) {
         for (Node other : image.nodes().values()) {
-            PeerAddress peer = other.peer();
+
             Bounds.check(
-                    other.id() == id || !peer.host().equals(raft.host()) || peer.port() != raft.port(),
+                    other.id() == id
+                            || !(Endpoint.of(other.peer()).equals(raft)
+                                    || other.raft().equals(raft)),
                     "node " + other.id() + " already has the Raft address " + raft);
         }
     }

@@ -242,7 +242,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         return reads.slice(index);
     }
 
-    private Membership latestMembership() {
+    @Override
+    public Membership latestMembership() {
         return history.latest().map(GroupConfiguration::toMembership).orElseGet(membership::current);
     }
 

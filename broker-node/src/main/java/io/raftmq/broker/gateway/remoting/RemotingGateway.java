@@ -1,6 +1,8 @@
 package io.raftmq.broker.gateway.remoting;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
@@ -25,11 +27,14 @@ import io.raftmq.broker.gateway.remoting.session.RemotingProtocol;
 import io.raftmq.broker.net.PortListener;
 import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewayListenerInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -58,12 +63,30 @@ public final class RemotingGateway implements AutoCloseable {
     public RemotingGateway(GatewayServices node, GatewayPeers peers) throws IOException {
         this.settings = node.config().rocketMq();
         CommandDispatcher dispatcher = new CommandDispatcher(node, table, workers, counters);
-        int nameServerPort = listen(node, dispatcher, true);
-        int brokerPort = listen(node, dispatcher, false);
+        List<Listener> served = node.config().listeners().stream()
+                .filter(Listener::servesRocketMq)
+                .toList();
+        List<GatewayListenerInfo> advertised = new ArrayList<>();
+        for (Listener listener : served) {
+            advertised.add(GatewayListenerInfo.newBuilder()
+                    .setName(listener.name())
+                    .setHost(listener.advertisedHost())
+                    .setNamesrvPort(listen(node, dispatcher, listener, true))
+                    .setBrokerPort(listen(node, dispatcher, listener, false))
+                    .build());
+        }
         clients = new ClientDirectory(node.config().nodeId());
-        GatewayNodes nodes = new GatewayNodes(node, peers, clients, nameServerPort, brokerPort);
-        StoredMessageWriter writer = new StoredMessageWriter(
-                storeHost(nodes.self()), settings.clusterName(), counters.omittedProperties()::increment);
+        GatewayNodes nodes =
+                new GatewayNodes(node, peers, clients, advertised.get(0), advertised.subList(1, advertised.size()));
+        Map<String, StoredMessageWriter> writers = new HashMap<>();
+        for (Listener listener : served) {
+            writers.put(
+                    listener.name(),
+                    new StoredMessageWriter(
+                            storeHost(nodes.self(listener), listener),
+                            settings.clusterName(),
+                            counters.omittedProperties()::increment));
+        }
         context = new GatewayContext(
                 node,
                 peers,
@@ -73,7 +96,7 @@ public final class RemotingGateway implements AutoCloseable {
                 new Routes(settings, node.api(), nodes),
                 new Topics(),
                 new MessageSender(node),
-                writer,
+                Map.copyOf(writers),
                 counters,
                 () -> open);
         AdminHandlers.register(table, context);
@@ -84,29 +107,33 @@ public final class RemotingGateway implements AutoCloseable {
         UnsupportedRequests.register(table);
     }
 
-    private int listen(GatewayServices node, CommandDispatcher dispatcher, boolean nameServer) throws IOException {
+    /** Returns the advertised port. */
+    private int listen(GatewayServices node, CommandDispatcher dispatcher, Listener of, boolean nameServer)
+            throws IOException {
         RemotingProtocol protocol =
-                new RemotingProtocol(dispatcher, counters, node.config().net().maxFrameBytes(), nameServer);
-        String host = node.config().listenHost();
-        String setting = nameServer ? "rocketmq.namesrv.port" : "rocketmq.broker.port";
+                new RemotingProtocol(dispatcher, counters, node.config().net().maxFrameBytes(), of, nameServer);
+        Listener.Port port = nameServer ? of.nameServer() : of.broker();
+        String setting = of.key(nameServer ? Setting.ROCKETMQ_NAMESRV_PORT : Setting.ROCKETMQ_BROKER_PORT);
         PortListener listener;
         try {
-            listener = node.server()
-                    .listen(host, nameServer ? settings.nameServerPort() : settings.brokerPort(), setting, protocol);
+            listener = node.server().listen(of.name(), of.host(), port.port(), setting, protocol);
         } catch (IOException taken) {
-            if (!settings.portFallback()) {
+            // A port mapping leads only to the configured port.
+            if (!settings.portFallback() || !of.isDefault() || port.advertised() > 0) {
                 throw taken;
             }
-            listener = node.server().listen(host, 0, setting, protocol);
+            listener = node.server().listen(of.host(), 0, setting, protocol);
             LOG.warn("{}; using port {} instead", taken.getMessage(), listener.port());
         }
         listeners.add(listener);
-        return listener.port();
+        return port.advertisedOr(listener.port());
     }
 
     /** Message ids contain an IP address, to which clients connect when they look a message up. */
-    private InetSocketAddress storeHost(GatewayNodes.Gateway self) {
-        String address = settings.sharedAddress().isEmpty() ? self.brokerAddress() : settings.sharedAddress();
+    private InetSocketAddress storeHost(GatewayNodes.Gateway self, Listener listener) {
+        String address = settings.sharedAddress().isEmpty() || !listener.isDefault()
+                ? self.brokerAddress()
+                : settings.sharedAddress();
         int colon = address.lastIndexOf(':');
         InetSocketAddress resolved =
                 new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

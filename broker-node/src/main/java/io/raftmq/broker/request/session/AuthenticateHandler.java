@@ -33,10 +33,12 @@ final class AuthenticateHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         String message = call.header(AuthenticateRequest.parser()).getMessage();
-        if (access.mode() == Access.Mode.OFF) {
+        if (access.modeOf(call.caller().session()) == Access.Mode.OFF) {
             call.fail(
                     ErrorCode.UNKNOWN_API,
-                    "authentication is off on this node: connect without credentials, or set access=accept on the node");
+                    access.mode() != Access.Mode.OFF
+                            ? "authentication is off on this listener: connect without credentials"
+                            : "authentication is off on this node: connect without credentials, or set access=accept on the node");
             return;
         }
         Session session = call.caller().session();

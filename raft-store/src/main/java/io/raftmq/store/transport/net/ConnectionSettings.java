@@ -1,6 +1,7 @@
 package io.raftmq.store.transport.net;
 
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
 /**
  * How connections behave. {@link #defaults} gives what production runs with.
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param pingInterval between two pings; also how finely calls time out
  * @param deadAfter a connection on which nothing was heard for so long is closed
  * @param tls how nodes show each other that they are nodes
+ * @param locations where to connect to peers that have moved
  */
 public record ConnectionSettings(
         String cluster,
@@ -26,7 +28,8 @@ public record ConnectionSettings(
         Duration maxBackoff,
         Duration pingInterval,
         Duration deadAfter,
-        NodeTls tls) {
+        NodeTls tls,
+        PeerLocations locations) {
     private static final int REMEMBERED_BYTES = 1024;
 
     public ConnectionSettings {
@@ -35,6 +38,32 @@ public record ConnectionSettings(
                     "maxBody must be at least 64 KiB and maxUnansweredBytes at least maxBody: " + maxBody + ", "
                             + maxUnansweredBytes);
         }
+    }
+
+    /** Connects to each peer at its own address. */
+    public ConnectionSettings(
+            String cluster,
+            NodeAddress self,
+            int maxBody,
+            long maxUnansweredBytes,
+            Duration connectTimeout,
+            Duration firstBackoff,
+            Duration maxBackoff,
+            Duration pingInterval,
+            Duration deadAfter,
+            NodeTls tls) {
+        this(
+                cluster,
+                self,
+                maxBody,
+                maxUnansweredBytes,
+                connectTimeout,
+                firstBackoff,
+                maxBackoff,
+                pingInterval,
+                deadAfter,
+                tls,
+                new PeerLocations(UnaryOperator.identity()));
     }
 
     /** What a request that nobody answered yet counts for: its bytes, and what else it takes to remember it. */
@@ -68,6 +97,22 @@ public record ConnectionSettings(
                 maxBackoff,
                 pingInterval,
                 deadAfter,
+                other,
+                locations);
+    }
+
+    public ConnectionSettings withLocations(PeerLocations other) {
+        return new ConnectionSettings(
+                cluster,
+                self,
+                maxBody,
+                maxUnansweredBytes,
+                connectTimeout,
+                firstBackoff,
+                maxBackoff,
+                pingInterval,
+                deadAfter,
+                tls,
                 other);
     }
 }

@@ -24,6 +24,7 @@ final class Connector {
 
     /** Dials; {@code onFailure} is called on the event loop unless {@code handler} becomes active. */
     void dial(FrameHandler handler, Consumer<Throwable> onFailure) {
+        NodeAddress location = settings.locations().locate(peer);
         eventLoops
                 .dialling(eventLoop)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -39,7 +40,7 @@ final class Connector {
                         channel.pipeline().addLast(handler);
                     }
                 })
-                .connect(InetSocketAddress.createUnresolved(peer.host(), peer.port()))
+                .connect(InetSocketAddress.createUnresolved(location.host(), location.port()))
                 .addListener(done -> {
                     if (!done.isSuccess()) {
                         onFailure.accept(done.cause());

@@ -98,7 +98,11 @@ public final class InboundLink implements FrameHandler.Owner {
         } else if (!hello.to().equals(settings.self().toString())) {
             refuse("this is node " + settings.self() + ", not " + hello.to());
         } else {
-            peer = parse(hello.from());
+            String[] from = hello.from().split(" ", 2);
+            peer = parse(from[0]);
+            if (from.length > 1) {
+                settings.locations().announced(peer, parse(from[1]));
+            }
             assembler.allowBodies(settings.maxBody());
             Sockets.send(channel, FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.WELCOME, 0, Unpooled.EMPTY_BUFFER));
             outbox.attach(channel);

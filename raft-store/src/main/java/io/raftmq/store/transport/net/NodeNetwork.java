@@ -62,7 +62,7 @@ public final class NodeNetwork implements AutoCloseable {
      */
     public void listen(InetSocketAddress bindTo) throws IOException {
         ServerBootstrap bootstrap = eventLoops
-                .listening()
+                .listening(bindTo)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, 256)
                 .childOption(ChannelOption.TCP_NODELAY, true)

@@ -58,7 +58,7 @@ final class PeerConnection implements FrameHandler.Owner {
             Sockets.close(opened);
             return;
         }
-        Hello hello = new Hello(settings.cluster(), settings.self().toString(), peer.toString());
+        Hello hello = new Hello(settings.cluster(), settings.locations().introduce(settings.self()), peer.toString());
         Sockets.send(opened, FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.HELLO, 0, hello.encode()));
     }
 

@@ -68,7 +68,8 @@ final class BrokerHandlers {
         ObjectNode brokers = body.putObject("brokerAddrTable");
         ArrayNode names =
                 body.putObject("clusterAddrTable").putArray(context.settings().clusterName());
-        for (ObjectNode broker : context.routes().inventory()) {
+        for (ObjectNode broker :
+                context.routes().inventory(exchange.connection().listener())) {
             String name = broker.path("brokerName").asText();
             brokers.set(name, broker);
             names.add(name);
@@ -80,7 +81,7 @@ final class BrokerHandlers {
     private CompletableFuture<Command> config(Exchange exchange) {
         exchange.requireAdministrator();
         BrokerConfig config = context.node().config();
-        GatewayNodes.Gateway self = context.nodes().self();
+        GatewayNodes.Gateway self = context.nodes().self(exchange.connection().listener());
         boolean second = exchange.connection().isNameServerPort();
         Map<String, Object> values = new TreeMap<>();
         values.put("brokerClusterName", context.settings().clusterName());
@@ -89,7 +90,7 @@ final class BrokerHandlers {
         values.put("listenPort", second ? self.nameServerPort() : self.brokerPort());
         values.put(
                 "namesrvAddr",
-                context.nodes().all().stream()
+                context.nodes().all(exchange.connection().listener()).stream()
                         .map(GatewayNodes.Gateway::nameServerAddress)
                         .collect(Collectors.joining(";")));
         values.put("autoCreateTopicEnable", exchange.image().settings().autoCreateTopics());
@@ -98,7 +99,7 @@ final class BrokerHandlers {
         values.put("enablePropertyFilter", true);
         values.put("traceTopicEnable", true);
         values.put("msgTraceTopicName", TopicNames.TRACE);
-        values.put("aclEnable", context.node().access().mode() == Access.Mode.REQUIRE);
+        values.put("aclEnable", exchange.connection().accessMode() == Access.Mode.REQUIRE);
         values.put("maxTransferCountOnMessageInMemory", context.settings().maxPullMessages());
         values.put("mappedFileSizeCommitLog", config.storage().segmentBytes());
         if (config.topicDefaults().retentionMs() > 0) {

@@ -1,10 +1,12 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
 import io.netty.channel.EventLoop;
+import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.GatewayListenerInfo;
 import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.GatewayResponse;
 import io.raftmq.client.wire.proto.GatewayStatus;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -44,7 +47,30 @@ public final class GatewayNodes implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param serving whether it responds and is not about to stop */
-    public record Gateway(int nodeId, String host, int nameServerPort, int brokerPort, boolean serving) {
+    public record Gateway(
+            int nodeId,
+            String host,
+            int nameServerPort,
+            int brokerPort,
+            boolean serving,
+            List<GatewayListenerInfo> listeners) {
+
+        /** This gateway as the clients of a listener reach it; empty if it lacks that listener. */
+        Optional<Gateway> through(Listener listener) {
+            return listener.isDefault()
+                    ? Optional.of(this)
+                    : listeners.stream()
+                            .filter(named -> named.getName().equals(listener.name()))
+                            .findFirst()
+                            .map(named -> new Gateway(
+                                    nodeId,
+                                    named.getHost(),
+                                    named.getNamesrvPort(),
+                                    named.getBrokerPort(),
+                                    serving,
+                                    List.of()));
+        }
+
         public String nameServerAddress() {
             return host + ":" + nameServerPort;
         }
@@ -54,7 +80,7 @@ public final class GatewayNodes implements AutoCloseable {
         }
 
         Gateway notServing() {
-            return new Gateway(nodeId, host, nameServerPort, brokerPort, false);
+            return new Gateway(nodeId, host, nameServerPort, brokerPort, false, listeners);
         }
     }
 
@@ -68,13 +94,19 @@ public final class GatewayNodes implements AutoCloseable {
     }
 
     public GatewayNodes(
-            GatewayServices node, GatewayPeers peers, ClientDirectory clients, int nameServerPort, int brokerPort) {
+            GatewayServices node,
+            GatewayPeers peers,
+            ClientDirectory clients,
+            GatewayListenerInfo own,
+            List<GatewayListenerInfo> named) {
         this.node = node;
         this.peers = peers;
         this.clients = clients;
         this.loop = node.loops().next();
         int id = node.config().nodeId();
-        gateways.put(id, new Gateway(id, node.config().advertisedHost(), nameServerPort, brokerPort, true));
+        gateways.put(
+                id,
+                new Gateway(id, own.getHost(), own.getNamesrvPort(), own.getBrokerPort(), true, List.copyOf(named)));
         peers.register(
                 GatewayRequest.KindCase.STATUS,
                 request -> CompletableFuture.completedFuture(status(request.getStatus())));
@@ -90,9 +122,26 @@ public final class GatewayNodes implements AutoCloseable {
         return List.copyOf(gateways.values());
     }
 
+    /** This node as the clients of one of its listeners reach it. */
+    public Gateway self(Listener listener) {
+        return self().through(listener).orElseThrow();
+    }
+
+    /** The gateways that have this listener, with its addresses. */
+    public List<Gateway> all(Listener listener) {
+        return gateways.values().stream()
+                .flatMap(gateway -> gateway.through(listener).stream())
+                .toList();
+    }
+
     public boolean isServing(int nodeId) {
         Gateway gateway = gateways.get(nodeId);
         return gateway != null && gateway.serving();
+    }
+
+    public boolean isServing(int nodeId, Listener listener) {
+        Gateway gateway = gateways.get(nodeId);
+        return gateway != null && gateway.serving() && gateway.through(listener).isPresent();
     }
 
     /** False just after the start, while a node has neither responded nor failed to. Member lists may be short until then. */
@@ -113,6 +162,7 @@ public final class GatewayNodes implements AutoCloseable {
                         .setNamesrvPort(self.nameServerPort())
                         .setBrokerPort(self.brokerPort())
                         .setLeaving(!self.serving())
+                        .addAllListeners(self.listeners())
                         .setClients(clients.changesSince(request.getRun(), request.getVersion())))
                 .build();
     }
@@ -171,7 +221,12 @@ public final class GatewayNodes implements AutoCloseable {
         gateways.put(
                 id,
                 new Gateway(
-                        id, status.getHost(), status.getNamesrvPort(), status.getBrokerPort(), !status.getLeaving()));
+                        id,
+                        status.getHost(),
+                        status.getNamesrvPort(),
+                        status.getBrokerPort(),
+                        !status.getLeaving(),
+                        status.getListenersList()));
         boolean restarted = state.run != status.getClients().getRun();
         if ((restarted || status.getLeaving()) && isBehindSharedAddress()) {
             clients.keepClientsOf(id, state.heardNanos + grace().toNanos());

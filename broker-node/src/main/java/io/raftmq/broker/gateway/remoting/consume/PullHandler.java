@@ -187,7 +187,7 @@ final class PullHandler implements CommandHandler {
             throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
         }
         Runnable lost = () -> subscriptions.lost(key.group(), TopicNames.toClient(topic.name()));
-        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, context.writer(), lost);
+        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, context.writer(exchange.connection()), lost);
         return StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
                 ? CompletableFuture.completedFuture(encode.get())
                 : exchange.offLoop(encode);
@@ -269,7 +269,8 @@ final class PullHandler implements CommandHandler {
 
     /** The leader, once it has the client's heartbeat: a client sends no SQL92 pull to an address that has not answered one. */
     private int pullFrom(Exchange exchange, ReadAhead.Key key) {
-        int leader = context.routes().pullFrom(key.topicUid(), key.partition());
+        int leader = context.routes()
+                .pullFrom(key.topicUid(), key.partition(), exchange.connection().listener());
         List<Integer> heard = context.clients().nodesOf(exchange.connection().clientId());
         return heard.isEmpty() || heard.contains(leader) ? leader : 0;
     }

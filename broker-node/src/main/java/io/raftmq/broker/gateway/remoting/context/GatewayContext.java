@@ -11,8 +11,11 @@ import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -26,9 +29,19 @@ public record GatewayContext(
         Routes routes,
         Topics topics,
         MessageSender sender,
-        StoredMessageWriter writer,
+        Map<String, StoredMessageWriter> writers,
         GatewayCounters counters,
         BooleanSupplier open) {
+
+    /** The writer of the default listener. */
+    public StoredMessageWriter writer() {
+        return Objects.requireNonNull(writers.get(""));
+    }
+
+    /** The writer whose message ids name an address that this client can reach. */
+    public StoredMessageWriter writer(ClientConnection client) {
+        return Objects.requireNonNull(writers.get(client.listener().name()));
+    }
 
     public BrokerConfig.RocketMq settings() {
         return node.config().rocketMq();

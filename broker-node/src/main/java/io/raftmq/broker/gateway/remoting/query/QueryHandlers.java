@@ -149,12 +149,12 @@ public final class QueryHandlers {
         if (exchange.connection().isBehind()) {
             throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
         }
-        String master = context.routes().masterForTools();
+        String master = context.routes().masterForTools(exchange.connection().listener());
         int colon = master.lastIndexOf(':');
         return exchange.offLoop(() -> {
             var host = new InetSocketAddress(master.substring(0, colon), Integer.parseInt(master.substring(colon + 1)));
             return host.isUnresolved()
-                    ? context.writer()
+                    ? context.writer(exchange.connection())
                     : new StoredMessageWriter(
                             host,
                             context.settings().clusterName(),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes.Gateway;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
@@ -64,13 +65,14 @@ public final class Routes {
 
     /** The brokers and their addresses. A client keeps one address table for all topics, so it depends only on the connection. */
     public List<ObjectNode> brokers(ClientConnection client) {
-        if (!settings.sharedAddress().isEmpty()) {
-            return List.of(broker(BROKER, Map.of(MASTER, settings.sharedAddress())));
+        Listener listener = client.listener();
+        if (!sharedAddress(listener).isEmpty()) {
+            return List.of(broker(BROKER, Map.of(MASTER, sharedAddress(listener))));
         }
         if (api.image().nodes().size() == 1) {
-            return List.of(broker(BROKER, Map.of(MASTER, nodes.self().brokerAddress())));
+            return List.of(broker(BROKER, Map.of(MASTER, nodes.self(listener).brokerAddress())));
         }
-        List<Gateway> all = nodes.all();
+        List<Gateway> all = nodes.all(listener);
         List<Gateway> preferred = preferred(all, client);
         Map<Integer, String> addresses = new TreeMap<>();
         addresses.put(MASTER, preferred.get(0).brokerAddress());
@@ -89,12 +91,12 @@ public final class Routes {
     }
 
     /** The brokers for tools: each serving node once, and the same master whichever node is asked. */
-    public List<ObjectNode> inventory() {
-        Map<Integer, String> addresses = new TreeMap<>(Map.of(MASTER, masterForTools()));
-        if (!settings.sharedAddress().isEmpty() || api.image().nodes().size() == 1) {
+    public List<ObjectNode> inventory(Listener listener) {
+        Map<Integer, String> addresses = new TreeMap<>(Map.of(MASTER, masterForTools(listener)));
+        if (!sharedAddress(listener).isEmpty() || api.image().nodes().size() == 1) {
             return List.of(broker(BROKER, addresses));
         }
-        List<Gateway> serving = serving();
+        List<Gateway> serving = serving(listener);
         serving.stream().skip(1).forEach(gateway -> addresses.put(gateway.nodeId(), gateway.brokerAddress()));
         ObjectNode main = broker(BROKER, addresses);
         String second = serving.get(1 % serving.size()).nameServerAddress();
@@ -102,26 +104,28 @@ public final class Routes {
     }
 
     /** The address with broker id 0 in {@link #inventory}. */
-    public String masterForTools() {
-        return settings.sharedAddress().isEmpty() ? serving().get(0).brokerAddress() : settings.sharedAddress();
+    public String masterForTools(Listener listener) {
+        return sharedAddress(listener).isEmpty() ? serving(listener).get(0).brokerAddress() : sharedAddress(listener);
     }
 
-    private List<Gateway> serving() {
-        List<Gateway> serving = nodes.all().stream().filter(Gateway::serving).toList();
-        return serving.isEmpty() ? List.of(nodes.self()) : serving;
+    private List<Gateway> serving(Listener listener) {
+        List<Gateway> serving =
+                nodes.all(listener).stream().filter(Gateway::serving).toList();
+        return serving.isEmpty() ? List.of(nodes.self(listener)) : serving;
     }
 
     /** The broker id that a consumer should pull a partition from: its leader's, which saves forwarding. */
-    public int pullFrom(long topicUid, int partition) {
+    public int pullFrom(long topicUid, int partition, Listener listener) {
         int leader = api.leaderOf(topicUid, partition);
-        boolean listed =
-                settings.sharedAddress().isEmpty() && api.image().nodes().size() > 1 && nodes.isServing(leader);
+        boolean listed = sharedAddress(listener).isEmpty()
+                && api.image().nodes().size() > 1
+                && nodes.isServing(leader, listener);
         return listed ? leader : MASTER;
     }
 
     /** Serving gateways, this one last: if it froze, it would block both the sends and the route requests that lead elsewhere. */
     private List<Gateway> preferred(List<Gateway> all, ClientConnection client) {
-        Gateway self = nodes.self();
+        Gateway self = nodes.self(client.listener());
         List<Gateway> order = new ArrayList<>(all);
         order.removeIf(gateway -> !gateway.serving() || gateway.nodeId() == self.nodeId());
         // Ports are often all even or all odd.
@@ -130,6 +134,11 @@ public final class Routes {
             order.add(self);
         }
         return order;
+    }
+
+    /** Only the default listener has one. */
+    private String sharedAddress(Listener listener) {
+        return listener.isDefault() ? settings.sharedAddress() : "";
     }
 
     private ObjectNode broker(String name, Map<Integer, String> addresses) {

@@ -63,7 +63,7 @@ final class ReplyHandler implements CommandHandler {
         Map<String, String> properties = new LinkedHashMap<>(header.properties());
         properties.put("PUSH_REPLY_TIME", now);
         byte[] text = PropertyText.write(properties, context.counters().omittedProperties()::increment);
-        InetSocketAddress broker = context.writer().broker();
+        InetSocketAddress broker = context.writer(exchange.connection()).broker();
         Map<String, String> fields = new HashMap<>();
         fields.put("producerGroup", header.producerGroup());
         fields.put("topic", header.topic());

@@ -68,7 +68,9 @@ final class SendBackHandler implements CommandHandler {
                 request.integer("delayLevel"));
         String name = (level > 0 ? TopicNames.RETRY_PREFIX : TopicNames.DLQ_PREFIX) + group;
         exchange.requireSend(TopicNames.toNative(name));
-        String origin = failed.place().id().messageId(context.writer().broker());
+        String origin = failed.place()
+                .id()
+                .messageId(context.writer(exchange.connection()).broker());
         return context.topics()
                 .findOrCreate(exchange, name, 1)
                 .thenCompose(topic -> store(

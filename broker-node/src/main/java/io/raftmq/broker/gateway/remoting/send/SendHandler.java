@@ -95,7 +95,7 @@ final class SendHandler implements CommandHandler {
                 terms,
                 exchange.user(),
                 exchange.connection().clientId());
-        return context.sender().send(send).thenApply(stored -> response(exchange.request(), header, send, stored));
+        return context.sender().send(send).thenApply(stored -> response(exchange, header, send, stored));
     }
 
     private static List<MessageRecord> records(
@@ -126,11 +126,12 @@ final class SendHandler implements CommandHandler {
         return records;
     }
 
-    private Command response(Command request, SendHeader header, Send send, Send.Stored stored) {
+    private Command response(Exchange exchange, SendHeader header, Send send, Send.Stored stored) {
+        Command request = exchange.request();
         StringJoiner ids = new StringJoiner(",");
         for (long position : stored.positions()) {
             ids.add(OffsetId.of(send.topic().uid(), send.partition(), position, stored.held())
-                    .messageId(context.writer().broker()));
+                    .messageId(context.writer(exchange.connection()).broker()));
         }
         Map<String, String> fields = new HashMap<>();
         fields.put("msgId", ids.toString());

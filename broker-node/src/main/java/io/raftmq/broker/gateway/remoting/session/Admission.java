@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.session;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -29,6 +30,7 @@ final class Admission {
     private final ClientConnection connection;
     private final Authenticator authenticator;
 
+    private final boolean tlsRequired;
     private long smallBytes;
     private long largeBytes;
     private int seconds;
@@ -39,14 +41,14 @@ final class Admission {
         private static final int SHARE_OF_REQUEST_MEMORY = 4;
 
         private final Access access;
-        private final boolean tlsRequired;
+
         private final long maxLargeBytes;
         private long largeBytes;
         private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
 
         Shared(GatewayServices node) {
             access = node.access();
-            tlsRequired = node.config().clientTls().mode().equals("require");
+
             maxLargeBytes = node.server().memory().bound() / SHARE_OF_REQUEST_MEMORY;
         }
 
@@ -75,7 +77,8 @@ final class Admission {
         this.shared = shared;
         this.connection = connection;
         this.authenticator = new Authenticator(shared.access, connection);
-        if (shared.tlsRequired || shared.access.mode() != Access.Mode.OFF) {
+        this.tlsRequired = connection.listener().tls().mode().equals("require");
+        if (tlsRequired || connection.accessMode() != Access.Mode.OFF) {
             var check = connection.loop().scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
             connection.onClose(() -> {
                 check.cancel(false);
@@ -142,14 +145,14 @@ final class Admission {
     }
 
     private boolean lacksTls() {
-        return shared.tlsRequired && !connection.isEncrypted();
+        return tlsRequired && !connection.isEncrypted();
     }
 
     /** Clients report a refused route request only as a missing route, so the node logs the reason too. */
     private RefusedException refusePlaintext() {
-        String why =
-                "this node accepts only TLS connections (client.tls=require); call setUseTLS(true) on the client, or start"
-                        + " it with -Dtls.enable=true";
+        String why = "this node accepts only TLS connections ("
+                + connection.listener().key(Setting.CLIENT_TLS)
+                + "=require); call setUseTLS(true) on the client, or start" + " it with -Dtls.enable=true";
         if (shared.mayLog()) {
             LOG.warn("refused the RocketMQ client at {}: {}", connection, why);
         }

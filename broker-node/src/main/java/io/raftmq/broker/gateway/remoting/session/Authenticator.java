@@ -44,7 +44,7 @@ final class Authenticator {
 
     /** Whether the node requires a login, and the connection has had none. */
     boolean needsLogin() {
-        return key == null && access.mode() == Access.Mode.REQUIRE;
+        return key == null && connection.accessMode() == Access.Mode.REQUIRE;
     }
 
     /** Whether the user who logged in has since been deleted or lost that secret. */
@@ -60,7 +60,7 @@ final class Authenticator {
     CompletableFuture<Optional<Principal>> authenticate(Command request) {
         boolean signed = request.fields().containsKey(RequestSigner.ACCESS_KEY)
                 || request.fields().containsKey(RequestSigner.SIGNATURE);
-        if (access.mode() == Access.Mode.OFF || (!signed && access.mode() == Access.Mode.ACCEPT)) {
+        if (connection.accessMode() == Access.Mode.OFF || (!signed && connection.accessMode() == Access.Mode.ACCEPT)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         if (!signed) {

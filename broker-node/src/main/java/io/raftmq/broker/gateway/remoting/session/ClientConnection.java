@@ -5,6 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -30,14 +32,18 @@ public final class ClientConnection {
     private final Channel channel;
     private final Connection limits;
     private final boolean nameServerPort;
+    private final Listener listener;
+    private final Access.Mode accessMode;
     private final InetSocketAddress remote;
     private final String address;
     private final AtomicInteger lastOpaque = new AtomicInteger();
     private final Map<Integer, CompletableFuture<Command>> awaited = new ConcurrentHashMap<>();
 
-    ClientConnection(Channel channel, Connection limits, boolean nameServerPort) {
+    ClientConnection(Channel channel, Connection limits, Listener listener, boolean nameServerPort) {
+        this.listener = listener;
         this.channel = channel;
         this.limits = limits;
+        this.accessMode = Access.Mode.of(listener.access());
         this.nameServerPort = nameServerPort;
         this.remote = (InetSocketAddress) channel.remoteAddress();
         this.address = remote.getAddress().getHostAddress() + ":" + remote.getPort();
@@ -59,6 +65,16 @@ public final class ClientConnection {
     /** Whether it came to the name server port, which also serves as the second broker of routes. */
     public boolean isNameServerPort() {
         return nameServerPort;
+    }
+
+    /** The listener that it came through. */
+    public Listener listener() {
+        return listener;
+    }
+
+    /** The access mode of its listener. */
+    public Access.Mode accessMode() {
+        return accessMode;
     }
 
     public boolean isOpen() {

@@ -71,6 +71,7 @@ public final class Exchange {
                 () -> connection.isOpen() || request.isOneWay(),
                 user);
         caller.nameClient(connection.clientId());
+        caller.session().useMode(connection.accessMode());
         return node.api().call(caller, nativeRequest);
     }
 

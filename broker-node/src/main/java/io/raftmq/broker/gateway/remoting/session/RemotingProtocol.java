@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.net.Connection;
 import io.raftmq.broker.net.Protocol;
@@ -22,9 +23,15 @@ public final class RemotingProtocol implements Protocol {
     private final GatewayCounters counters;
     private final int maxFrameBytes;
     private final boolean nameServerPort;
+    private final Listener listener;
 
     public RemotingProtocol(
-            CommandDispatcher dispatcher, GatewayCounters counters, int maxFrameBytes, boolean nameServerPort) {
+            CommandDispatcher dispatcher,
+            GatewayCounters counters,
+            int maxFrameBytes,
+            Listener listener,
+            boolean nameServerPort) {
+        this.listener = listener;
         this.dispatcher = dispatcher;
         this.counters = counters;
         this.maxFrameBytes = maxFrameBytes;
@@ -36,7 +43,7 @@ public final class RemotingProtocol implements Protocol {
         // A killed process then resets its connections. Clients before 5.1.1 do not notice an orderly close,
         // and would wait for their requests to time out.
         channel.config().setSoLinger(0);
-        ClientConnection connection = new ClientConnection(channel, limits, nameServerPort);
+        ClientConnection connection = new ClientConnection(channel, limits, listener, nameServerPort);
         counters.connections().incrementAndGet();
         connection.onClose(counters.connections()::decrementAndGet);
         Admission admission = dispatcher.admit(connection);

@@ -1,0 +1,38 @@
+package io.raftmq.store.transport.net;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Where to connect to nodes that have moved, and kept their first address as their name. Such a node also tells its location in
+ * its hello, because a node that joins must fetch the metadata from it. Thread-safe.
+ */
+public final class PeerLocations {
+    private static final int MAX_ANNOUNCED = 256;
+
+    private final UnaryOperator<NodeAddress> recorded;
+    private final Map<NodeAddress, NodeAddress> announced = new ConcurrentHashMap<>();
+
+    /** @param recorded a node's location by its name, this node's included; the name itself if no move is known. Must not block */
+    public PeerLocations(UnaryOperator<NodeAddress> recorded) {
+        this.recorded = recorded;
+    }
+
+    NodeAddress locate(NodeAddress name) {
+        NodeAddress location = recorded.apply(name);
+        return location.equals(name) ? announced.getOrDefault(name, name) : location;
+    }
+
+    /** How a node names itself in a hello: its name and, if it has moved, a space and its location. */
+    String introduce(NodeAddress self) {
+        NodeAddress location = recorded.apply(self);
+        return location.equals(self) ? self.toString() : self + " " + location;
+    }
+
+    void announced(NodeAddress name, NodeAddress location) {
+        if (announced.size() < MAX_ANNOUNCED) {
+            announced.put(name, location);
+        }
+    }
+}
