@@ -101,7 +101,7 @@ final class LedPartitions {
                 .setBytesOut(counted.out().bytes());
         Map<String, PartitionCounters.Flow> delivered = new HashMap<>();
         counted.groups().forEach((name, group) -> delivered.put(name, group.out()));
-        for (int i = 0; i < state.getGroupsCount(); i++) {
+        for (int i = 0; i < state.getGroupsCount() && !delivered.isEmpty(); i++) {
             PartitionCounters.Flow out = delivered.remove(state.getGroups(i).getGroup());
             if (out != null) {
                 all.setGroups(

@@ -103,7 +103,9 @@ final class SnapshotBuilder {
     }
 
     private TopicStats topic(Topic topic) {
-        Predicate<String> subscribes = Subscribers.of(image, topic.uid());
+        Predicate<String> lookUp = Subscribers.of(image, topic.uid());
+        Map<String, Boolean> known = new HashMap<>();
+        Predicate<String> subscribes = name -> known.computeIfAbsent(name, lookUp::test);
         List<PartitionStats> partitions = new ArrayList<>();
         Set<String> names = new TreeSet<>(subscribers.getOrDefault(topic.name(), List.of()));
         Rates rates = Rates.NONE;
