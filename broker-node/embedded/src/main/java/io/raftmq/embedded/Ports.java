@@ -29,6 +29,7 @@ final class Ports {
     private final List<Socket> reservations = new ArrayList<>();
 
     /** Reserves a port for a setting; 0 picks a free one. */
+    @SuppressWarnings("AddressSelection") // HOST is an IP address
     void reserve(String setting, int port) throws IOException {
         Socket socket = new Socket();
         reservations.add(socket);
