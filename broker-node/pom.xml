@@ -99,6 +99,19 @@
       <artifactId>jmh-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Only its descriptors, to which a test holds our own .proto file. -->
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-proto</artifactId>
+      <version>2.1.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

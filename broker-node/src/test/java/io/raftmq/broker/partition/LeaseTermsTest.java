@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.result.Received;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.WhenExhausted;
@@ -89,6 +91,40 @@ class LeaseTermsTest {
         assertThat(letters()).hasSize(1);
         assertThat(rest).allMatch(run -> run.attempt() == 1 && run.firstOffset() > 0);
         assertThat(rest.stream().mapToInt(LeasedRun::count).sum()).isEqualTo(4);
+    }
+
+    @Test
+    void aRenewalOfTheRestIsDoneUntilNoMessageOfTheLeaseIsLeft() {
+        allowAttempts(16);
+        p.produce(2);
+        long lease =
+                receive(LeaseTerms.TERMS_NO_RETRY_DELAY, false).leases().get(0).leaseId();
+        ChangeInvisibleRequest.Builder change =
+                ChangeInvisibleRequest.newBuilder().setGroup(GROUP);
+        ChangeInvisibleRequest renewal = change.clone()
+                .addRuns(TestPartition.run(0, 2, lease))
+                .setInvisibleMs(60_000)
+                .setRenewRest(true)
+                .build();
+        p.committed(p.leader.decideChangeInvisible(
+                change.addRuns(TestPartition.run(0, 1, lease))
+                        .setFailed(true)
+                        .setByPolicy(true)
+                        .build(),
+                p.now));
+
+        assertThat(p.committed(p.leader.decideChangeInvisible(renewal, p.now))).containsExactly(0);
+        p.now += 30_000;
+        assertThat(receive(LeaseTerms.TERMS_DEFAULT, false).leases()).isEmpty();
+
+        p.committed(p.leader.decideAck(
+                AckRequest.newBuilder()
+                        .setGroup(GROUP)
+                        .addRuns(TestPartition.run(1, 1, lease))
+                        .build(),
+                p.now));
+        assertThat(p.committed(p.leader.decideChangeInvisible(renewal, p.now)))
+                .containsExactly(ErrorCode.LEASE_EXPIRED.id());
     }
 
     @Test

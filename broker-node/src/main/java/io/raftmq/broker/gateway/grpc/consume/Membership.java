@@ -35,6 +35,7 @@ final class Membership {
 
     private static final long RETRY_MS = 1_000;
     private static final int MAX_TOPICS = 1_000;
+    private static final int MAX_QUEUED = 64;
 
     private final Client client;
     private final String group;
@@ -45,6 +46,7 @@ final class Membership {
     private boolean joined;
     private boolean needsAttempts;
     private long nextAtMs;
+    private int queued;
 
     Membership(Client client, String group) {
         this.client = client;
@@ -116,9 +118,18 @@ final class Membership {
                 .handle((done, thrown) -> true);
     }
 
+    /** Requests leave in turn, so that an older one cannot undo a newer one. */
     private CompletableFuture<?> enqueue(Supplier<CompletableFuture<Boolean>> step) {
-        last = last.handle((done, thrown) -> true)
-                .thenCompose(settled -> client.isOpen() ? step.get() : CompletableFuture.completedFuture(false));
+        if (queued >= MAX_QUEUED) {
+            return CompletableFuture.failedFuture(new StatusException(
+                    Code.TOO_MANY_REQUESTS,
+                    "too many subscription changes of group " + group + " are waiting; retry later"));
+        }
+        queued++;
+        last = last.handle((done, thrown) -> true).thenCompose(settled -> {
+            queued--;
+            return client.isOpen() ? step.get() : CompletableFuture.completedFuture(false);
+        });
         return last;
     }
 

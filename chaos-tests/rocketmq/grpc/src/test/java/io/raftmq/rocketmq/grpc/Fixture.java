@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientException;
@@ -179,10 +180,20 @@ public final class Fixture implements AutoCloseable {
         client.close();
     }
 
+    /** Each client takes seconds to close, so they close together. */
     @Override
     public void close() throws Exception {
+        List<FutureTask<Boolean>> closing = new ArrayList<>();
         for (AutoCloseable client : clients) {
-            client.close();
+            FutureTask<Boolean> task = new FutureTask<>(() -> {
+                client.close();
+                return true;
+            });
+            new Thread(task).start();
+            closing.add(task);
+        }
+        for (FutureTask<Boolean> task : closing) {
+            task.get();
         }
     }
 }

@@ -1,0 +1,28 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.proto.MessageQueue;
+import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
+import org.junit.jupiter.api.Test;
+
+class ReceiveTermsTest {
+    /** Rust's client sets its deadline to the polling time itself, and older clients name no polling time. */
+    @Test
+    void aLongPollEndsBeforeTheCallsDeadline() {
+        Resource name = Resource.newBuilder().setName("a").build();
+        ReceiveMessageRequest.Builder request = ReceiveMessageRequest.newBuilder()
+                .setGroup(name)
+                .setMessageQueue(MessageQueue.newBuilder().setTopic(name))
+                .setBatchSize(1)
+                .setAutoRenew(true);
+
+        assertThat(ReceiveTerms.of(request.build(), 8_000).waitMs()).isEqualTo(7_500);
+        request.setLongPollingTimeout(ProtoTimes.duration(3_000));
+        assertThat(ReceiveTerms.of(request.build(), 3_000).waitMs()).isEqualTo(2_500);
+        assertThat(ReceiveTerms.of(request.build(), 6_000).waitMs()).isEqualTo(3_000);
+        assertThat(ReceiveTerms.of(request.build(), 100).waitMs()).isZero();
+    }
+}
