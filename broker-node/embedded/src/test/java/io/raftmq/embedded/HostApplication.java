@@ -54,8 +54,9 @@ final class HostApplication {
         }
         // What JNA and the JDK keep for the whole JVM once anyone has used them.
         state.removeIf(item -> item.matches("property (jna\\.|jnidispatch\\.|user\\.timezone=).*")
-                || item.startsWith("shutdown hook Thread[Logging-Cleaner")
-                || item.matches("thread (JNA Cleaner|CompletableFutureDelayScheduler|process reaper.*)"));
+                || item.matches("shutdown hook .*Logging-Cleaner.*")
+                || item.matches(
+                        "thread (JNA Cleaner|CompletableFutureDelayScheduler|process reaper.*|.*-delayScheduler)"));
         return state;
     }
 }
