@@ -155,6 +155,22 @@ class LeasingTest {
     }
 
     @Test
+    void closingRightAfterTheStartLeavesNothingLeased() throws Exception {
+        topic("brief", 300);
+        AtomicInteger calls = new AtomicInteger();
+        started(push("brief").threads(1), message -> {
+                    calls.incrementAndGet();
+                    return ConsumeResult.SUCCESS;
+                })
+                .close();
+        try (SimpleConsumer next = client.simpleConsumer(simple("brief").build())) {
+            assertThat(next.receive(1_000, LEASE, Duration.ZERO))
+                    .hasSize(300 - calls.get())
+                    .allMatch(m -> m.attempt() == 1);
+        }
+    }
+
+    @Test
     void messagesOfConsumersThatDiedTwiceAreProcessedAloneAsTheirFirstAttempt() throws Exception {
         ReceiveRequest dying = ReceiveRequest.newBuilder()
                 .setTopicUid(topic("suspects", 10))

@@ -32,11 +32,17 @@ public interface PushConsumer extends AutoCloseable {
      * it exists, if the cluster creates topics automatically or {@link ClientOptions#waitForTopics()} is set.
      *
      * <p>The client's threads are daemons: a program ends when its {@code main} returns, even with a consumer running.
+     * To prevent that, call {@link #awaitClose} or set {@link PushConsumerOptions#keepAlive()}.
      *
      * @throws RaftMqException SUBSCRIPTION_CONFLICT if other members have different subscriptions; UNKNOWN_TOPIC for a
      *     missing topic that is not waited for; or a failure to reach the cluster
      */
     void start();
+
+    /** Blocks until another thread or a listener has closed this consumer or its client. A listener must not call it. */
+    default void awaitClose() throws InterruptedException {
+        throw new UnsupportedOperationException("this PushConsumer implementation does not support awaitClose");
+    }
 
     /** Returns the counters since the consumer started. */
     Stats stats();

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  *     count as failed and are redelivered, even though the listener may still be running. This is logged and counted
  * @param interceptors the interceptors, called around the listener; default none
  * @param closeTimeout how long {@link PushConsumer#close} waits for running listeners, 0 to 7 days; default 10 s
+ * @param keepAlive whether the JVM keeps running from {@link PushConsumer#start} until the consumer is closed, even after
+ *     {@code main} has returned; default false
  */
 public record PushConsumerOptions(
         String group,
@@ -66,12 +68,13 @@ public record PushConsumerOptions(
         Duration batchWait,
         Duration maxProcessing,
         List<ConsumerInterceptor> interceptors,
-        Duration closeTimeout) {
+        Duration closeTimeout,
+        boolean keepAlive) {
 
     private static final Duration MESSAGE_GROUP_LEASE = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Creates options with the default close timeout. */
+    /** Creates options with the defaults for {@code closeTimeout} and {@code keepAlive}. */
     public PushConsumerOptions(
             String group,
             Map<String, String> subscriptions,
@@ -112,7 +115,8 @@ public record PushConsumerOptions(
                 batchWait,
                 maxProcessing,
                 interceptors,
-                CLOSE_TIMEOUT);
+                CLOSE_TIMEOUT,
+                false);
     }
 
     public PushConsumerOptions {
@@ -179,6 +183,7 @@ public record PushConsumerOptions(
         private Duration batchWait = Duration.ZERO;
         private Duration maxProcessing = Duration.ofMinutes(15);
         private Duration closeTimeout = CLOSE_TIMEOUT;
+        private boolean keepAlive;
         private final List<ConsumerInterceptor> interceptors = new ArrayList<>();
 
         private Builder(String group) {
@@ -283,6 +288,11 @@ public record PushConsumerOptions(
             return this;
         }
 
+        public Builder keepAlive(boolean value) {
+            keepAlive = value;
+            return this;
+        }
+
         public Builder revision(long value) {
             revision = value;
             return this;
@@ -320,7 +330,8 @@ public record PushConsumerOptions(
                     batchWait,
                     maxProcessing,
                     interceptors,
-                    closeTimeout);
+                    closeTimeout,
+                    keepAlive);
         }
     }
 }

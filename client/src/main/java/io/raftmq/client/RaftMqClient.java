@@ -14,7 +14,8 @@ public interface RaftMqClient extends AutoCloseable {
     /**
      * Creates a client with the default options. It connects on first use.
      *
-     * @param bootstrap comma-separated {@code host:port} addresses of any nodes; list several, so that one may be down
+     * @param bootstrap {@code host:port} addresses of any nodes, separated by commas or semicolons; list several, so
+     *     that one may be down. The default port is 9711
      * @throws IllegalArgumentException if the addresses cannot be parsed
      */
     static RaftMqClient connect(String bootstrap) {
@@ -42,7 +43,11 @@ public interface RaftMqClient extends AutoCloseable {
         return producer(ProducerOptions.defaults());
     }
 
-    /** Creates a producer with the given options. */
+    /**
+     * Creates a producer with the given options.
+     *
+     * @throws IllegalStateException if they ask for {@link Compression#ZSTD} and its library is missing
+     */
     Producer producer(ProducerOptions options);
 
     /**

@@ -72,6 +72,7 @@ public final class LeasePushConsumer implements PushConsumer {
         Blocking.await(topics.require(options.group()));
         Blocking.await(membership.join());
         started = true;
+        listeners.started();
         takeIn();
         threads.after(LOOK_FOR_PARTITIONS, this::lookForPartitions);
         if (topics.mayGrow()) {
@@ -175,6 +176,11 @@ public final class LeasePushConsumer implements PushConsumer {
     @Override
     public Stats stats() {
         return counters.snapshot();
+    }
+
+    @Override
+    public void awaitClose() throws InterruptedException {
+        listeners.awaitEnd();
     }
 
     @Override

@@ -54,7 +54,7 @@ record Leased(
                 }
             } catch (MalformedException e) {
                 LOG.warn(
-                        "{}-{}: the batch at offset {} is corrupt; it is redelivered when its lease expires: {}",
+                        "{}-{}: the batch at offset {} cannot be decoded; it is redelivered when its lease expires: {}",
                         source.topic(),
                         source.partition(),
                         part.ref().getBaseOffset(),

@@ -5,6 +5,7 @@ import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.net.ClientThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ListenerThreads implements Executor {
     private static final int IDLE_SECONDS = 30;
 
+    private final PushConsumerOptions options;
     private final ThreadPoolExecutor pool;
     private final ThreadFactory others;
     /** True on these threads. */
@@ -25,6 +27,7 @@ final class ListenerThreads implements Executor {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     ListenerThreads(PushConsumerOptions options, ClientThreads client) {
+        this.options = options;
         ThreadFactory threads = new DefaultThreadFactory("raftmq-listener-" + options.group(), true);
         others = new DefaultThreadFactory("raftmq-closing-" + options.group(), true);
         // Its queue holds what the consumer has taken in, and that is bounded for each partition.
@@ -45,6 +48,29 @@ final class ListenerThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         pool.execute(task);
+    }
+
+    /** Until the consumer has ended, keeps the JVM alive, or else warns if the JVM ends by itself. */
+    void started() {
+        if (options.keepAlive()) {
+            Thread keeper = new Thread(ended::join, "raftmq-keep-alive-" + options.group());
+            keeper.setDaemon(false);
+            keeper.start();
+        } else {
+            var unused = ended.thenRun(ExitWarning.register(options.group()));
+        }
+    }
+
+    void awaitEnd() throws InterruptedException {
+        if (listening.get()) {
+            throw new IllegalStateException(
+                    "a listener of group " + options.group() + " cannot wait for its own consumer to close");
+        }
+        try {
+            ended.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e); // it only completes normally
+        }
     }
 
     /** Takes no more tasks; those it has are run. */

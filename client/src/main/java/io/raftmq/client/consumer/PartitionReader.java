@@ -297,7 +297,7 @@ final class PartitionReader {
     /** Bytes may be damaged on the way: read once more before giving up. */
     private void damaged(BatchRef ref, MalformedException e) {
         boolean again = damagedOnce;
-        LOG.warn("{}: the batch at offset {} is corrupt: {}", partition, ref.getBaseOffset(), e.getMessage());
+        LOG.warn("{}: the batch at offset {} cannot be decoded: {}", partition, ref.getBaseOffset(), e.getMessage());
         long marked = mark;
         readFrom(position);
         mark = marked;
@@ -305,7 +305,8 @@ final class PartitionReader {
         if (again) {
             failure = RequestException.local(
                     FailureCode.CORRUPT_BATCH,
-                    partition + ": the batch at offset " + ref.getBaseOffset() + " is corrupt: " + e.getMessage());
+                    partition + ": the batch at offset " + ref.getBaseOffset() + " cannot be decoded: "
+                            + e.getMessage());
         }
     }
 }

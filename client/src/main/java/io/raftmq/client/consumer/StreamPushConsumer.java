@@ -97,6 +97,7 @@ public final class StreamPushConsumer implements PushConsumer {
         member.join();
         driver.start();
         started = true;
+        listeners.started();
     }
 
     private void drive() {
@@ -245,6 +246,11 @@ public final class StreamPushConsumer implements PushConsumer {
     @Override
     public boolean isSuperseded() {
         return member.isEnded();
+    }
+
+    @Override
+    public void awaitClose() throws InterruptedException {
+        listeners.awaitEnd();
     }
 
     @Override

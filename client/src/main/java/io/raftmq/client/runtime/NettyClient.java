@@ -5,6 +5,7 @@ import io.raftmq.client.AssignmentListener;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.Claims;
 import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Compression;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageListener;
 import io.raftmq.client.Producer;
@@ -51,6 +52,7 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.Routes;
 import io.raftmq.client.transaction.CheckedProducer;
+import io.raftmq.client.wire.ZstdLibrary;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +127,9 @@ final class NettyClient implements RaftMqClient {
     }
 
     private Producer producer(ProducerOptions producerOptions, @Nullable TransactionTerms terms) {
+        if (producerOptions.compression() == Compression.ZSTD && !ZstdLibrary.PRESENT) {
+            throw new IllegalStateException(ZstdLibrary.MISSING);
+        }
         return child(
                 Stage.PRODUCERS,
                 onClose -> new BatchingProducer(

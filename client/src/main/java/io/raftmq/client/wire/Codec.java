@@ -1,7 +1,5 @@
 package io.raftmq.client.wire;
 
-import com.github.luben.zstd.Zstd;
-import com.github.luben.zstd.ZstdException;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import net.jpountz.lz4.LZ4Compressor;
@@ -10,7 +8,6 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /** Compresses and decompresses whole messages sections; the decompressors never write beyond the declared size. */
 final class Codec {
-    private static final int ZSTD_LEVEL = 3;
     private static final LZ4Compressor LZ4 = Lz4Library.FACTORY.fastCompressor();
     // The safe one: it checks every length against the input, which the fast one trusts.
     private static final LZ4SafeDecompressor UNLZ4 = Lz4Library.FACTORY.safeDecompressor();
@@ -26,9 +23,7 @@ final class Codec {
      */
     static boolean compress(int codec, ByteBuffer section, ByteBuf out) {
         int size = section.remaining();
-        int bound = codec == BatchHeader.CODEC_LZ4
-                ? LZ4.maxCompressedLength(size)
-                : Math.toIntExact(Zstd.compressBound(size));
+        int bound = codec == BatchHeader.CODEC_LZ4 ? LZ4.maxCompressedLength(size) : ZstdLibrary.compressBound(size);
         out.ensureWritable(bound);
         ByteBuffer target = out.nioBuffer(out.writerIndex(), bound);
         int length;
@@ -37,7 +32,7 @@ final class Codec {
             LZ4.compress(section.duplicate(), target);
             length = target.position() - from;
         } else {
-            length = Zstd.compress(target, section.duplicate(), ZSTD_LEVEL);
+            length = ZstdLibrary.compress(section.duplicate(), target);
         }
         if (length >= size) {
             return false;
@@ -68,8 +63,8 @@ final class Codec {
         try {
             length = codec == BatchHeader.CODEC_LZ4
                     ? UNLZ4.decompress(source, 0, source.length, section, 0, size)
-                    : Math.toIntExact(Zstd.decompressByteArray(section, 0, size, source, 0, source.length));
-        } catch (LZ4Exception | ZstdException e) {
+                    : ZstdLibrary.decompress(source, section);
+        } catch (LZ4Exception e) {
             throw new MalformedException("a messages section cannot be decompressed: " + e.getMessage());
         }
         if (length != size) {
