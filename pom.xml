@@ -17,6 +17,8 @@
   <modules>
     <module>raft-store</module>
     <module>client</module>
+    <module>client/shaded</module>
+    <module>client/spring-boot-starter</module>
     <module>meta</module>
     <module>broker-node</module>
     <module>broker-node/embedded</module>
@@ -50,6 +52,7 @@
     <htmx.version>2.0.10</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <jna.version>5.14.0</jna.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -562,6 +565,7 @@
       <!-- The second tier. chaos-tests adds its integration tests to it. -->
       <id>cluster</id>
       <modules>
+        <module>chaos-tests/apps</module>
         <module>chaos-tests/rocketmq</module>
       </modules>
       <properties>
@@ -594,6 +598,7 @@
       <!-- All tiers, with long counts. chaos-tests adds those of the fault schedules. -->
       <id>soak</id>
       <modules>
+        <module>chaos-tests/apps</module>
         <module>chaos-tests/rocketmq</module>
       </modules>
       <properties>

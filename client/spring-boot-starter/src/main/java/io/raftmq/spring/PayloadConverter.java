@@ -1,0 +1,16 @@
+package io.raftmq.spring;
+
+import java.lang.reflect.Type;
+
+/** Converts between payloads and message bodies. Declare a bean of this type to replace JSON. It must be thread-safe. */
+public interface PayloadConverter {
+    byte[] toBody(Object payload);
+
+    /**
+     * Converts a body to a method parameter's type.
+     *
+     * @throws IllegalArgumentException if the body is invalid, which dead-letters the message. After any other exception
+     *     it is retried
+     */
+    Object fromBody(byte[] body, Type type);
+}

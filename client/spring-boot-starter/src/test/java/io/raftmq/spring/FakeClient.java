@@ -1,0 +1,115 @@
+package io.raftmq.spring;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClusterDescription;
+import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageListener;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.PushConsumer;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TransactionProducer;
+import io.raftmq.client.TransactionProducerOptions;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Records what the starter asks of the client. The application in chaos-tests/apps uses the real one. */
+final class FakeClient {
+    final Map<String, PushConsumerOptions> options = new ConcurrentHashMap<>();
+    final Map<String, MessageListener> listeners = new ConcurrentHashMap<>();
+    final Set<String> running = ConcurrentHashMap.newKeySet();
+    final CompletableFuture<ClusterDescription> cluster = new CompletableFuture<>();
+    final AtomicInteger describeCalls = new AtomicInteger();
+    ProducerOptions producerOptions;
+    TransactionProducerOptions transactionOptions;
+
+    RaftMqClient client() {
+        return fake(RaftMqClient.class, (method, args) -> switch (method) {
+            case "producer" -> {
+                producerOptions = (ProducerOptions) args[0];
+                yield fake(Producer.class, (name, ignored) -> null);
+            }
+            case "transactionProducer" -> {
+                transactionOptions = (TransactionProducerOptions) args[0];
+                yield fake(TransactionProducer.class, (name, ignored) -> null);
+            }
+            case "pushConsumer" -> consumer((PushConsumerOptions) args[0], (MessageListener) args[1]);
+            case "admin" ->
+                fake(Admin.class, (name, ignored) -> {
+                    describeCalls.incrementAndGet();
+                    return cluster.join();
+                });
+            default -> null;
+        });
+    }
+
+    private PushConsumer consumer(PushConsumerOptions given, MessageListener listener) {
+        String group = given.group();
+        options.put(group, given);
+        listeners.put(group, listener);
+        return fake(PushConsumer.class, (method, args) -> {
+            if (method.equals("close")) {
+                running.remove(group);
+            } else if (group.equals("refused")) {
+                throw new RaftMqException(FailureCode.FORBIDDEN, false, false, "no permission");
+            } else {
+                running.add(group);
+            }
+            return null;
+        });
+    }
+
+    ConsumeResult deliver(String group, String body) {
+        return listeners
+                .get(group)
+                .onMessage(new MessageView(
+                        new MessageId(1, 0, 7),
+                        "orders",
+                        body.getBytes(StandardCharsets.UTF_8),
+                        null,
+                        List.of(),
+                        Map.of(),
+                        null,
+                        null,
+                        0,
+                        0,
+                        Instant.EPOCH,
+                        null,
+                        Instant.EPOCH,
+                        1,
+                        null));
+    }
+
+    private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> calls) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> switch (method.getName()) {
+                    case "hashCode" -> System.identityHashCode(proxy);
+                    case "equals" -> proxy == args[0];
+                    case "toString" -> type.getName();
+                    default -> calls.apply(method.getName(), args);
+                }));
+    }
+
+    ApplicationContextRunner runner() {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        PropertyPlaceholderAutoConfiguration.class, RaftMqAutoConfiguration.class))
+                .withBean(RaftMqClient.class, this::client);
+    }
+}
