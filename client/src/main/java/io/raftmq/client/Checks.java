@@ -1,6 +1,5 @@
 package io.raftmq.client;
 
-import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,7 +142,8 @@ final class Checks {
             throw broken("'" + shortened(text) + "' must have the form host:port");
         }
         String host = text.substring(0, colon);
-        if ((host.contains(":") || host.startsWith("[")) && !NetUtil.isValidIpV6Address(host)) {
+        boolean ipv6 = host.indexOf(':') != host.lastIndexOf(':') && host.startsWith("[") == host.endsWith("]");
+        if ((host.contains(":") || host.startsWith("[")) && !ipv6) {
             throw broken("'" + shortened(text) + "' must have the form host:port; write an IPv6 address as [::1]:9711");
         }
     }

@@ -18,4 +18,9 @@ class BootstrapListTest {
     void aPortAloneIsRefused() {
         assertThatThrownBy(() -> ClientOptions.builder("9711").build()).hasMessageContaining("host:port");
     }
+
+    @Test
+    void anIpv6AddressWithoutBracketsOrPortIsRefused() {
+        assertThatThrownBy(() -> ClientOptions.builder("::1").build()).hasMessageContaining("[::1]:9711");
+    }
 }
