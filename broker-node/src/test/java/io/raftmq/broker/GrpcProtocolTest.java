@@ -370,6 +370,37 @@ class GrpcProtocolTest {
                 .isEqualTo(3);
     }
 
+    @Test
+    void aNewGroupHasItsPositionsBeforeItsConsumerGetsItsSettings() throws Exception {
+        TelemetryCommand.Builder settings = requests.settings(ClientType.SIMPLE_CONSUMER).toBuilder();
+        settings.getSettingsBuilder()
+                .setRequestTimeout(ProtoTimes.duration(60_000))
+                .getSubscriptionBuilder()
+                .addSubscriptionsBuilder()
+                .setTopic(GrpcRequests.named(requests.topic()));
+        probe.open("Telemetry", settings.build()).next();
+        assertThat(send(PLAIN)).isEqualTo(Code.OK);
+
+        try (GrpcProbe later = new GrpcProbe(node, null)) {
+            assertThat(later.receive(requests.receive())).hasSize(1);
+        }
+    }
+
+    /** Java's client does not finish closing while a stream is open. */
+    @Test
+    void aClientThatShutsDownKeepsNoStream() throws Exception {
+        GrpcProbe.Call before = probe.open("Telemetry", requests.settings(ClientType.PRODUCER));
+        before.next();
+
+        assertThat(probe.code("NotifyClientTermination", new byte[0])).isEqualTo(Code.OK);
+
+        assertThat(before.end().isOk()).isTrue();
+        assertThat(probe.open("Telemetry", requests.settings(ClientType.PRODUCER))
+                        .end()
+                        .isOk())
+                .isTrue();
+    }
+
     private Code send(UnaryOperator<SystemProperties.Builder> change) throws Exception {
         return probe.code("SendMessage", requests.send(change));
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc;
 
 import io.raftmq.broker.gateway.grpc.codec.Names;
+import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.consume.GroupMember;
@@ -23,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Telemetry, Heartbeat and NotifyClientTermination: a client's start, life and end. */
 final class ClientHandlers {
-    /** Clients wait 3 s for their settings. The subscription is completed afterwards if need be. */
-    private static final long SUBSCRIBE_WAIT_MS = 1_500;
+    /** Clients wait 3 s for their settings, newer ones their request timeout too. A slower subscription completes afterwards. */
+    private static final long MIN_SUBSCRIBE_WAIT_MS = 1_500;
+
+    private static final long MAX_SUBSCRIBE_WAIT_MS = 15_000;
 
     private ClientHandlers() {}
 
@@ -46,14 +49,14 @@ final class ClientHandlers {
 
     private static CompletableFuture<StatusOnly> terminate(Client client) {
         GroupMember member = client.roleIfAny(GroupMember.class);
-        client.close();
+        client.terminate();
         return member == null
                 ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
                 : member.leave().thenApply(left -> Statuses.ONLY_OK);
     }
 
     private static CompletableFuture<?> telemetry(Rpc stream, TelemetryCommand command) {
-        if (!command.hasSettings()) {
+        if (!command.hasSettings() || !stream.client().addTelemetry(stream)) {
             return CompletableFuture.completedFuture(true);
         }
         Settings settings = command.getSettings();
@@ -74,7 +77,7 @@ final class ClientHandlers {
         settings.getPublishing()
                 .getTopicsList()
                 .forEach(topic -> Publisher.of(client).declare(Names.topic(topic)));
-        client.setTelemetry(stream);
+
         stream.write(ClientSettings.ofProducer(
                 settings, client.server().node().config().net().maxFrameBytes()));
         return CompletableFuture.completedFuture(true);
@@ -93,10 +96,13 @@ final class ClientHandlers {
             var unused = GroupMember.of(client, group)
                     .declare(filters)
                     .whenComplete((done, thrown) -> subscribed.complete(true));
-            var timeout = client.later(SUBSCRIBE_WAIT_MS, () -> subscribed.complete(false));
+            long waitMs = Math.max(
+                    MIN_SUBSCRIBE_WAIT_MS,
+                    Math.min(MAX_SUBSCRIBE_WAIT_MS, ProtoTimes.millis(settings.getRequestTimeout()) / 2));
+            var timeout = client.later(waitMs, () -> subscribed.complete(false));
             return subscribed.thenRun(() -> {
                 timeout.cancel(false);
-                client.setTelemetry(stream);
+
                 client.role(SettingsUpdates.class, SettingsUpdates::new).send(settings);
             });
         });

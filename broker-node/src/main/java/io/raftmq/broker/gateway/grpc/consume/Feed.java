@@ -1,12 +1,14 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
@@ -36,6 +39,7 @@ final class Feed {
     private final Set<Source> watched = new HashSet<>();
     private final Set<Receive> waiting = new LinkedHashSet<>();
     private final Map<Integer, Stripe> stripes = new HashMap<>();
+    private boolean started;
 
     /** The partitions behind one of the consumer's queues. */
     static final class Stripe {
@@ -58,9 +62,44 @@ final class Feed {
         return Topics.subscribed(client.image(), topic);
     }
 
-    /** When the consumer subscribed. A new group starts there, and not at its first receive. */
-    long sinceMs() {
-        return sinceMs;
+    /** A partition in which the group has no position yet starts at the time when the consumer subscribed. */
+    ReceiveRequest.Builder request(String group, long version, Source source) {
+        return ReceiveRequest.newBuilder()
+                .setGroup(group)
+                .setTopicUid(source.topicUid())
+                .setPartition(source.partition())
+                .setDeadLettersOf(source.deadLettersOf())
+                .setMember(client.id())
+                .setSubscriptionVersion(version)
+                .setStart(StartFrom.START_LATEST)
+                .setStartTimeMs(sinceMs);
+    }
+
+    /**
+     * Fixes a new group's positions before its consumer has started, so that it gets all that is sent afterwards. The start time alone
+     * cannot promise that: a partition's clock may lag, and the first receive may come on a newer connection.
+     */
+    CompletableFuture<Boolean> startGroup(String group, long version) {
+        if (started || version == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return FanOut.each(
+                        stripe(ALL).sources,
+                        client.loop(),
+                        source -> client.poll(
+                                        Request.of(
+                                                        ApiKey.RECEIVE,
+                                                        request(group, version, source)
+                                                                .setWatch(true)
+                                                                .build(),
+                                                        ReceiveResponse.parser())
+                                                .asRepeatable(),
+                                        () -> true)
+                                .handle((response, thrown) -> thrown == null))
+                .thenApply(results -> {
+                    started = !results.contains(false);
+                    return started;
+                });
     }
 
     Stripe stripe(int number) {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
+import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,11 +44,22 @@ public final class GroupMember implements Client.Role {
         return member;
     }
 
-    /** @param filters by the client's topic names */
+    /**
+     * Completes when the group is subscribed and has a position in each partition.
+     *
+     * @param filters by the client's topic names
+     */
     public CompletableFuture<?> declare(Map<String, String> filters) {
         Map<String, String> subscriptions = new HashMap<>();
         filters.forEach((topic, filter) -> subscriptions.put(feed(topic).subscribedName(), filter));
-        return membership.declare(subscriptions);
+        return membership
+                .declare(subscriptions)
+                .thenCompose(subscribed -> FanOut.each(List.copyOf(filters.keySet()), client.loop(), topic -> {
+                    Feed feed = feed(topic);
+                    return feed.startGroup(
+                            group,
+                            membership.version(feed.subscribedName(), Objects.requireNonNull(filters.get(topic))));
+                }));
     }
 
     /** The consumer has shut down. */

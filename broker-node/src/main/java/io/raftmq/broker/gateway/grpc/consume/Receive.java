@@ -15,7 +15,6 @@ import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
-import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.HashSet;
@@ -149,15 +148,7 @@ final class Receive {
         askedAtMs = Membership.nowMs();
         int invisibleMs =
                 terms.isPush() ? (int) Math.min(AutoRenewal.LEASE_MS, consumeTimeoutMs()) : terms.invisibleMs();
-        ReceiveRequest request = ReceiveRequest.newBuilder()
-                .setGroup(terms.group())
-                .setTopicUid(source.topicUid())
-                .setPartition(source.partition())
-                .setDeadLettersOf(source.deadLettersOf())
-                .setMember(client.id())
-                .setSubscriptionVersion(version)
-                .setStart(StartFrom.START_LATEST)
-                .setStartTimeMs(feed.sinceMs())
+        ReceiveRequest request = feed.request(terms.group(), version, source)
                 .setMaxMessages(terms.batchSize())
                 .setMaxBytes(MAX_BYTES)
                 .setMaxWaitMs((int) waitMs)

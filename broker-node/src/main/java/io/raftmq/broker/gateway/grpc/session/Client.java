@@ -13,6 +13,7 @@ import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.meta.model.MetadataImage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ public final class Client {
     /** Three heartbeats of the slowest client. */
     private static final int IDLE_SECONDS = 90;
 
+    private static final int SHUTDOWN_SECONDS = 10;
+
     private final GrpcConnection connection;
     private final String id;
     private final String software;
@@ -42,7 +45,8 @@ public final class Client {
     private volatile @Nullable Principal user;
     private volatile String group = "";
     private volatile boolean open = true;
-    private @Nullable Rpc telemetry;
+    private final List<Rpc> streams = new ArrayList<>();
+    private boolean terminated;
     private int idleSeconds;
 
     /** What a handler keeps for a client. */
@@ -104,13 +108,24 @@ public final class Client {
         return type.cast(roles.get(type));
     }
 
-    /** The client's telemetry stream on this connection, if it is open. */
+    /** The client's newest open telemetry stream on this connection. */
     public @Nullable Rpc telemetry() {
-        return telemetry != null && telemetry.isOpen() ? telemetry : null;
+        streams.removeIf(stream -> !stream.isOpen());
+        return streams.isEmpty() ? null : streams.get(streams.size() - 1);
     }
 
-    public void setTelemetry(Rpc stream) {
-        telemetry = stream;
+    /**
+     * Returns false, and ends the stream, if the client has announced its shutdown. Java's client may reopen a broken stream while
+     * it shuts down, and then waits for that stream to end.
+     */
+    public boolean addTelemetry(Rpc stream) {
+        if (terminated || !open) {
+            stream.respond(List.of());
+            return false;
+        }
+        streams.removeIf(known -> !known.isOpen() || known.equals(stream));
+        streams.add(stream);
+        return true;
     }
 
     public void showGroup(String name) {
@@ -203,11 +218,28 @@ public final class Client {
                 .build();
     }
 
-    public void close() {
+    /** The client has announced its shutdown. */
+    public void terminate() {
+        terminated = true;
+        close();
+    }
+
+    /** Whether it has shut down so recently that further calls may follow. */
+    boolean isShuttingDown() {
+        return terminated && idleSeconds <= SHUTDOWN_SECONDS;
+    }
+
+    /** Continues a closed client that calls again. */
+    void succeed(Client closed) {
+        terminated = closed.terminated;
+    }
+
+    void close() {
         if (open) {
             open = false;
             server().clients().remove(this);
             roles.values().forEach(Role::close);
+            streams.forEach(stream -> stream.respond(List.of()));
         }
     }
 
@@ -223,10 +255,6 @@ public final class Client {
     /** A client that has stopped calling is gone, even if its connection stands. */
     void tick() {
         if (++idleSeconds > IDLE_SECONDS) {
-            Rpc stream = telemetry();
-            if (stream != null) {
-                stream.respond(List.of());
-            }
             close();
         } else if (open) {
             List.copyOf(roles.values()).forEach(Role::tick);

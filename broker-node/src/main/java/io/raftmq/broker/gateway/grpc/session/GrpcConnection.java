@@ -131,7 +131,10 @@ final class GrpcConnection {
                             + Objects.requireNonNullElse(headers.get(VERSION), ""))
                     .strip();
             client = new Client(this, id, software.substring(0, Math.min(software.length(), MAX_SOFTWARE_CHARS)), user);
-            clients.put(key, client);
+            Client earlier = clients.put(key, client);
+            if (earlier != null) {
+                client.succeed(earlier);
+            }
             server.clients().add(client);
         }
         client.called(user);
@@ -171,7 +174,7 @@ final class GrpcConnection {
             return;
         }
         List.copyOf(clients.values()).forEach(Client::tick);
-        clients.values().removeIf(client -> !client.isOpen());
+        clients.values().removeIf(client -> !client.isOpen() && !client.isShuttingDown());
     }
 
     /** Otherwise a connection may stay without a call for as long as an idle one. */

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -60,11 +61,14 @@ class MixedClientsTest {
                 .containsExactlyInAnyOrderElementsOf(ALL);
         assertThat(readNative()).containsExactlyInAnyOrderElementsOf(ALL);
         assertThat(readClassic()).containsExactlyInAnyOrderElementsOf(ALL);
-        assertThat(admin().listClients(1)).anySatisfy(client -> {
-            assertThat(client.protocol()).isEqualTo("grpc");
-            assertThat(client.software()).startsWith("JAVA");
-            assertThat(client.groups()).containsExactly(fixture.group);
-        });
+        assertThat(IntStream.rangeClosed(1, Fixture.broker().values("grpc").size())
+                        .boxed()
+                        .flatMap(node -> admin().listClients(node).stream()))
+                .anySatisfy(client -> {
+                    assertThat(client.protocol()).isEqualTo("grpc");
+                    assertThat(client.software()).startsWith("JAVA");
+                    assertThat(client.groups()).containsExactly(fixture.group);
+                });
     }
 
     private void sendClassic() throws Exception {
