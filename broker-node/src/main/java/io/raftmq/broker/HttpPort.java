@@ -7,6 +7,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.http.Router;
 import io.raftmq.broker.http.WebServer;
 import io.raftmq.broker.inprocess.InProcessClients;
+import io.raftmq.broker.rest.RestApi;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class HttpPort implements AutoCloseable {
                 config.defaultListener().client().advertisedOr(view.server().port()));
         clients = started;
         server.serve(started);
+        RestApi.addTo(router, view.stats()::cluster);
     }
 
     Router router() {

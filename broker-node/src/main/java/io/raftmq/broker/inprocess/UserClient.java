@@ -4,6 +4,7 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.Admin;
+import io.raftmq.client.Claims;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PullConsumer;
@@ -43,6 +44,11 @@ public final class UserClient {
     /** Its calls block, each for at most 10 s. */
     public Admin admin() {
         return client().admin();
+    }
+
+    /** Its calls block. */
+    public Claims claims() {
+        return client().claims();
     }
 
     /** Reads by offset without a lease, for browsing and tailing. The caller closes it. */

@@ -46,12 +46,12 @@ final class AuditCommand implements Callable<Integer> {
         try (RaftMqClient client = root.connect()) {
             Audit audit = client.admin().audit(topic);
             List<ProducerAudit> found = audit.catchUp();
-            root.print(shown(found));
+            root.print(shown(found, all));
             while (follow) {
                 TimeUnit.NANOSECONDS.sleep(every.toNanos());
                 List<ProducerAudit> now = audit.catchUp();
                 if (!now.equals(found)) {
-                    root.print(shown(now));
+                    root.print(shown(now, all));
                     found = now;
                 }
             }
@@ -59,7 +59,7 @@ final class AuditCommand implements Callable<Integer> {
         }
     }
 
-    private Shown shown(List<ProducerAudit> found) {
+    static Shown shown(List<ProducerAudit> found, boolean all) {
         long queued = found.stream().mapToLong(ProducerAudit::queued).sum();
         long lost = found.stream().mapToLong(ProducerAudit::lost).sum();
         long repeats = found.stream().mapToLong(ProducerAudit::repeats).sum();

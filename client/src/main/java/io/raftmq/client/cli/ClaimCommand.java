@@ -62,7 +62,7 @@ final class ClaimCommand {
         return ExitCodes.OK;
     }
 
-    private static Shown shown(ClaimResult found) {
+    static Shown shown(ClaimResult found) {
         String status = found.status().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         String text = found.status() == ClaimStatus.FREE
                 ? status

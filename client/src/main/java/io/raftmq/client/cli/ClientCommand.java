@@ -61,7 +61,7 @@ final class ClientCommand {
                 .toList();
     }
 
-    private static Shown shown(List<ClientConnection> clients) {
+    static Shown shown(List<ClientConnection> clients) {
         Table table = new Table("NODE", "PROTOCOL", "ADDRESS", "CLIENT ID", "USER", "SOFTWARE", "GROUPS");
         List<Object> rows = new ArrayList<>();
         for (ClientConnection client : clients) {

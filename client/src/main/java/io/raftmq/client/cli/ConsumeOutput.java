@@ -32,7 +32,7 @@ final class ConsumeOutput {
         if (format == Format.META) {
             out.write((Printable.line(metadata(message)) + "\n").getBytes(UTF_8));
         }
-        out.write(format == Format.JSON ? json(message).getBytes(UTF_8) : message.body());
+        out.write(format == Format.JSON ? Json.text(json(message)).getBytes(UTF_8) : message.body());
         out.write('\n');
     }
 
@@ -53,7 +53,7 @@ final class ConsumeOutput {
     }
 
     /** The object of {@code message get}, plus the attempt and the body as text if it is valid UTF-8. */
-    private static String json(MessageView message) {
+    static Map<Object, Object> json(MessageView message) {
         Map<Object, Object> fields =
                 new LinkedHashMap<>((Map<?, ?>) MessageCommand.shown(message).json());
         fields.put("attempt", message.attempt());
@@ -61,6 +61,6 @@ final class ConsumeOutput {
         if (Arrays.equals(text.getBytes(UTF_8), message.body())) {
             fields.put("body", text);
         }
-        return Json.text(fields);
+        return fields;
     }
 }

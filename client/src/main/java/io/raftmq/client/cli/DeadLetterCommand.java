@@ -165,7 +165,7 @@ final class DeadLetterCommand {
                         which.until == null ? null : Positions.time(root, which.until));
     }
 
-    private static Map<String, ?> json(DeadLetter letter) {
+    static Map<String, ?> json(DeadLetter letter) {
         MessageView message = letter.message();
         return Json.map(
                 "id",

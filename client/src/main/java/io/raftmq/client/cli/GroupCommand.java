@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -80,18 +81,7 @@ final class GroupCommand {
                     @Nullable
                     String topic) {
         try (RaftMqClient client = root.connect()) {
-            Admin admin = client.admin();
-            Optional<GroupDescription> registered = admin.describeGroup(name);
-            // Who only reads partitions and commits offsets registers nothing; its offsets are its trace.
-            GroupDescription group = registered.orElseGet(() -> new GroupDescription(
-                    name, Mode.QUEUE_BOUND, 0, Map.of(), List.of(), 0, Map.of(), GroupSettings.unchanged()));
-            List<GroupDescription.Progress> progress = progress(admin, group, topic);
-            if (registered.isEmpty() && progress.stream().allMatch(partition -> partition.offset() < 0)) {
-                throw new RaftMqException(
-                        FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + name);
-            }
-            root.print(Descriptions.group(group, progress));
-            group.subscriptions().values().forEach(root::warnOfFilter);
+            root.print(described(client.admin(), name, topic, root::warnOfFilter));
         }
         return ExitCodes.OK;
     }
@@ -204,17 +194,34 @@ final class GroupCommand {
             throws IOException {
         confirmation.ask(root, "Delete group " + group + " with its offsets and dead letters?");
         try (RaftMqClient client = root.connect()) {
-            Admin admin = client.admin();
-            Optional<GroupDescription> known = admin.describeGroup(group);
-            boolean hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
-                            .orElse(true)
-                    && deleteOffsets(admin, group);
-            if (known.isPresent() || !hadOffsets) {
-                admin.deleteGroup(group);
-            }
+            deleteWithOffsets(client.admin(), group);
             root.print(Shown.of("deleted " + group, Json.map("deleted", group)));
         }
         return ExitCodes.OK;
+    }
+
+    /** @param filters is given each filter of the group */
+    static Shown described(Admin admin, String name, @Nullable String topic, Consumer<String> filters) {
+        Optional<GroupDescription> registered = admin.describeGroup(name);
+        // Who only reads partitions and commits offsets registers nothing; its offsets are its trace.
+        GroupDescription group = registered.orElseGet(() -> new GroupDescription(
+                name, Mode.QUEUE_BOUND, 0, Map.of(), List.of(), 0, Map.of(), GroupSettings.unchanged()));
+        List<GroupDescription.Progress> progress = progress(admin, group, topic);
+        if (registered.isEmpty() && progress.stream().allMatch(partition -> partition.offset() < 0)) {
+            throw new RaftMqException(FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + name);
+        }
+        group.subscriptions().values().forEach(filters);
+        return Descriptions.group(group, progress);
+    }
+
+    static void deleteWithOffsets(Admin admin, String group) {
+        Optional<GroupDescription> known = admin.describeGroup(group);
+        boolean hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
+                        .orElse(true)
+                && deleteOffsets(admin, group);
+        if (known.isPresent() || !hadOffsets) {
+            admin.deleteGroup(group);
+        }
     }
 
     /** Older brokers cannot delete the offsets of a group that never subscribed. */

@@ -97,7 +97,7 @@ final class QuotaCommand {
                 || (kind == Quota.Kind.GROUP && admin.describeGroup(name).isEmpty());
     }
 
-    private static Shown shown(List<Quota> quotas) {
+    static Shown shown(List<Quota> quotas) {
         Table table = new Table("KIND", "NAME", "SEND MSG/S", "SEND B/S", "RECEIVE MSG/S", "RECEIVE B/S");
         quotas.forEach(quota -> table.row(
                 text(quota.kind()),

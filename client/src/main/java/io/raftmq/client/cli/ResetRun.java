@@ -50,6 +50,10 @@ record ResetRun(RootCommand root, Admin admin, String group, String topic, boole
     }
 
     private List<OffsetMove> apply(Supplier<Map<TopicPartition, Long>> reset) {
+        return apply(admin, group, topic, reset);
+    }
+
+    static List<OffsetMove> apply(Admin admin, String group, String topic, Supplier<Map<TopicPartition, Long>> reset) {
         Map<TopicPartition, Progress> before = new HashMap<>();
         admin.groupProgress(group, topic).forEach(progress -> before.put(progress.partition(), progress));
         List<OffsetMove> moves = new ArrayList<>();
@@ -62,10 +66,15 @@ record ResetRun(RootCommand root, Admin admin, String group, String topic, boole
     }
 
     private void print(List<OffsetMove> moves) {
+        root.print(shown(moves, dryRun));
+    }
+
+    static Shown shown(List<OffsetMove> moves, boolean dryRun) {
         Table table = new Table("TOPIC", "PARTITION", "OFFSET", "LAG", "OLD OFFSET", "OLD LAG");
         List<Object> rows = new ArrayList<>();
         for (OffsetMove move : moves) {
             Progress before = move.before();
+            String topic = move.partition().topic();
             int partition = move.partition().partition();
             table.row(topic, partition, move.offset(), move.lag(), before.offset(), before.lag());
             rows.add(Json.map(
@@ -77,6 +86,6 @@ record ResetRun(RootCommand root, Admin admin, String group, String topic, boole
                     "oldLag", before.lag(),
                     "dryRun", dryRun));
         }
-        root.print(Shown.of(table + (dryRun ? "\ndry run: nothing was changed" : ""), rows));
+        return Shown.of(table + (dryRun ? "\ndry run: nothing was changed" : ""), rows);
     }
 }

@@ -94,7 +94,7 @@ final class ScrubRun implements Shown {
                         .toList());
     }
 
-    private static Object json(ScrubStatus status) {
+    static Object json(ScrubStatus status) {
         return Json.map(
                 "node", status.nodeId(),
                 "bytesRead", status.bytesRead(),

@@ -107,10 +107,10 @@ final class TimerCommand {
             table.row(timer.messageId(), timer.deliverAt(), timer.storeTime());
         }
         root.print(Shown.of(
-                table.toString(),
-                timers.stream()
-                        .map(timer ->
-                                Json.map("id", timer.messageId(), "due", timer.deliverAt(), "sent", timer.storeTime()))
-                        .toList()));
+                table.toString(), timers.stream().map(TimerCommand::json).toList()));
+    }
+
+    static Object json(PendingTimer timer) {
+        return Json.map("id", timer.messageId(), "due", timer.deliverAt(), "sent", timer.storeTime());
     }
 }

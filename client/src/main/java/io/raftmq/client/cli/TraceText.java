@@ -133,7 +133,7 @@ final class TraceText {
         return value == null ? "-" : value.toString();
     }
 
-    private static Map<String, ?> json(MessageTrace trace) {
+    static Map<String, ?> json(MessageTrace trace) {
         MessageView message = trace.message();
         MessageTrace.Source source = trace.source();
         MessageTrace.Hold hold = trace.hold();

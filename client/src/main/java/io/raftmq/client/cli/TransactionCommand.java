@@ -73,7 +73,7 @@ final class TransactionCommand {
         return ExitCodes.OK;
     }
 
-    private static Object json(OpenTransaction each) {
+    static Object json(OpenTransaction each) {
         return Json.map(
                 "id",
                 each.id(),

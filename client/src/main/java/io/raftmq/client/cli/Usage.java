@@ -31,7 +31,7 @@ final class Usage {
         private long deadLetters;
     }
 
-    private Usage(List<PartitionUsage> partitions) {
+    Usage(List<PartitionUsage> partitions) {
         this.partitions = partitions;
         for (PartitionUsage partition : partitions) {
             for (PartitionUsage.Group group : partition.groups()) {

@@ -230,7 +230,7 @@ final class UserCommand {
         return names.isEmpty() ? "-" : String.join(",", names);
     }
 
-    private static Map<String, Object> json(User user) {
+    static Map<String, Object> json(User user) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", user.name());
         json.put("administrator", user.administrator());
