@@ -87,6 +87,10 @@ final class RandomPartitionLog {
             act(random.nextInt(1_000));
         }
         commit(Integer.MAX_VALUE);
+        p.machine.stopLeading();
+        p.term += PartitionJumps.TERMS;
+        append(PartitionJumps.entry());
+        p.leaderChange();
     }
 
     /** Waiting retries spill once a group has half of {@code maxRuns} in memory. */

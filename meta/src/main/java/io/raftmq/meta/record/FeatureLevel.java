@@ -38,6 +38,9 @@ public final class FeatureLevel {
     /** From here on nodes can have named listeners, IPv6 addresses, and a Raft address other than their first. */
     public static final int ADDRESSES = 3;
 
+    /** From here on a cluster can continue from an earlier point of its history, and skip the numbers given out since. */
+    public static final int RECOVERY = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

@@ -69,6 +69,7 @@ final class Replay {
                 draft.cluster(cluster -> cluster.withSettings(ClusterValues.from(record.getSettingsChanged())));
             case META_GROUP_CHANGED ->
                 draft.cluster(cluster -> cluster.withMetaGroup(ClusterValues.from(record.getMetaGroupChanged())));
+            case NUMBERS_SKIPPED -> NumberJumps.replay(record.getNumbersSkipped(), draft);
             case NODE_REGISTERED ->
                 put(NodeValues.from(record.getNodeRegistered().getNode()));
             case NODE_LIVENESS_CHANGED -> {

@@ -20,6 +20,7 @@ public sealed interface PartitionRecord
                 PartitionRecord.RaiseSubscription,
                 PartitionRecord.Lease,
                 PartitionRecord.SkipLeases,
+                PartitionRecord.SkipNumbers,
                 PartitionRecord.Ack,
                 PartitionRecord.Fail,
                 PartitionRecord.ChangeVisibility,
@@ -57,6 +58,12 @@ public sealed interface PartitionRecord
 
     /** Lease ids up to this count of the term were given under entries that had no effect; they are not given again. */
     record SkipLeases(long count) implements PartitionRecord {}
+
+    /**
+     * The next {@code count} held ids, claim tokens and reset counts are never used. Each committed offset thereby counts as reset
+     * to where it is, so a consumer that has read further starts there again.
+     */
+    record SkipNumbers(long count) implements PartitionRecord {}
 
     /** Messages are done. */
     record Ack(int group, List<OffsetRange> ranges) implements PartitionRecord {}

@@ -58,6 +58,11 @@ public final class Claims {
         return lastToken;
     }
 
+    void skipTokens(long count, Changes changes) {
+        lastToken += count;
+        changes.claimsCounted(table.size(), lastToken);
+    }
+
     void apply(ClaimRecord record, Changes changes) {
         if (record instanceof PutClaim put) {
             lastToken = Math.max(lastToken, put.claim().token());

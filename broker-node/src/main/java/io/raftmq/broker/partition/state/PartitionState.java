@@ -32,6 +32,7 @@ import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.ProducerState.Stored;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.broadcast.MemberOffsets;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.held.BodyId;
@@ -205,6 +206,8 @@ public final class PartitionState {
             raise(r, changes);
         } else if (record instanceof SkipLeases r) {
             head.skipLeases(at.term(), r.count());
+        } else if (record instanceof PartitionRecord.SkipNumbers r) {
+            skipNumbers(r.count(), changes);
         } else if (record instanceof DeleteGroup r) {
             delete(r, changes);
         } else if (record instanceof Trim r) {
@@ -339,6 +342,17 @@ public final class PartitionState {
         for (ConsumerGroup group : groups.held()) {
             if (!DeadLetterNames.isReader(group.name())) {
                 group.clipTo(head.logStart(), changes);
+            }
+        }
+    }
+
+    private void skipNumbers(long count, Changes changes) {
+        head.held().skipIds(count);
+        claims.skipTokens(count, changes);
+        for (ConsumerGroup group : groups.held()) {
+            CommittedOffset committed = group.committed();
+            if (committed != null && committed.offset() != CommittedOffset.NONE) {
+                group.commit(committed.skippingResets(count), group.committedMs(), changes);
             }
         }
     }

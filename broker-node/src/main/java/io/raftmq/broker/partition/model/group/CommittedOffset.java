@@ -19,6 +19,12 @@ public record CommittedOffset(long offset, long epoch, long resets, String metad
         return new CommittedOffset(offset, newEpoch, resets, metadata);
     }
 
+    /** As if it had been reset {@code count} times to where it is. A native consumer's note stays. */
+    public CommittedOffset skippingResets(long count) {
+        String note = epoch == ClassicQueue.EPOCH ? ClassicQueue.noteAfterReset(this) : metadata;
+        return new CommittedOffset(offset, epoch, resets + count, note);
+    }
+
     /** Moved by an operator. A classic group's lock stays. */
     public CommittedOffset resetTo(long newOffset) {
         return new CommittedOffset(newOffset, epoch, resets + 1, ClassicQueue.noteAfterReset(this));

@@ -59,6 +59,11 @@ public final class HeldTotals {
         return movedBelow;
     }
 
+    /** The next {@code count} held ids are never used. */
+    public void skipIds(long count) {
+        nextId += count;
+    }
+
     void held(HeldRun run) {
         nextId = Math.max(nextId, run.end());
         count(run, run.count());

@@ -1,0 +1,26 @@
+package io.raftmq.broker.partition;
+
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import java.nio.ByteBuffer;
+
+/**
+ * For a partition that continues from an earlier point of its history, after a recovery or a restore: skips the numbers that the
+ * lost part of the history may have given out. Offsets are not skipped.
+ */
+public final class PartitionJumps {
+    /** To be added to the last known Raft term, from which lease ids are made. */
+    public static final long TERMS = 100_000;
+
+    /** Added to held ids, claim tokens and reset counts. RocketMQ's offset message ids hold 34 bits of a held id. */
+    public static final long NUMBERS = 1L << 30;
+
+    private PartitionJumps() {}
+
+    /** The payload of a Raft entry that skips them. It must be the first data entry of its term, and needs feature level 3. */
+    public static ByteBuffer entry() {
+        EntryBuilder entry = new EntryBuilder(0, 0, 0);
+        entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
+        return entry.build();
+    }
+}
