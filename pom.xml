@@ -49,7 +49,6 @@
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <jte.version>3.2.5</jte.version>
-    <htmx.version>2.0.10</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -258,11 +257,6 @@
         <groupId>gg.jte</groupId>
         <artifactId>jte-runtime</artifactId>
         <version>${jte.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>htmx.org</artifactId>
-        <version>${htmx.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -73,10 +73,6 @@
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
-      <artifactId>htmx.org</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
     </dependency>
     <dependency>

@@ -4,6 +4,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.admin.MonitoringRoutes;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.console.Console;
 import io.raftmq.broker.http.Router;
 import io.raftmq.broker.http.WebServer;
 import io.raftmq.broker.inprocess.InProcessClients;
@@ -40,6 +41,11 @@ final class HttpPort implements AutoCloseable {
         clients = started;
         server.serve(started);
         RestApi.addTo(router, view.stats()::cluster);
+        Console.addTo(
+                router,
+                view.stats(),
+                config.nodeId(),
+                () -> view.meta().leader().isPresent());
     }
 
     Router router() {

@@ -78,6 +78,13 @@ final class StandaloneCommand implements Callable<Integer> {
                 PrintWriter out = spec.commandLine().getOut();
                 summary(node).forEach(out::println);
                 out.flush();
+                if (node.httpPort() > 0) {
+                    BrokerConfig config = node.view().config();
+                    String host = config.advertisedHost();
+                    err.println("Console: " + (config.httpTls().equals("require") ? "https://" : "http://")
+                            + (host.contains(":") ? "[" + host + "]" : host) + ":" + node.httpPort() + "/");
+                    err.flush();
+                }
             });
         } catch (ConfigException e) {
             e.problems().forEach(err::println);

@@ -36,6 +36,9 @@ public final class ExampleShop implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int PER_SECOND = 10;
 
+    /** Above the base port of {@code deploy/cluster}. */
+    private static final int FIRST_HTTP_PORT = 21;
+
     @Option(names = "--orders", description = "Number of checkouts, placed at 10 per second")
     private int orders = 500;
 
@@ -70,14 +73,16 @@ public final class ExampleShop implements Callable<Integer> {
         }
         Path directory = Files.createTempDirectory("raftmq-example-shop-");
         Path nodes = directory.resolve("cluster");
-        ScriptCluster cluster =
-                new ScriptCluster(BrokerCommand.deploy().resolve("cluster"), nodes, NODES, FreePorts.base());
+        Path script = BrokerCommand.deploy().resolve("cluster");
+        int basePort = FreePorts.base();
+        ScriptCluster cluster = new ScriptCluster(script, nodes, NODES, basePort);
         // Whatever ends this process short of kill -9, Ctrl-C too, no node outlives it.
         Thread stop = new Thread(cluster::stop, "stop-cluster");
         Runtime.getRuntime().addShutdownHook(stop);
         Console console = new Console(out);
         console.say("Starting " + NODES + " nodes in " + nodes);
         cluster.start();
+        console.say("Watch it in the console: http://127.0.0.1:" + (basePort + FIRST_HTTP_PORT) + "/");
         ShopDay day = new ShopDay(seed, orders, kills, PER_SECOND);
         Audit audit = new ShopScenario(cluster, directory, day, console).run();
         console.say("The shop is closed. Stopping the nodes.");
@@ -85,6 +90,8 @@ public final class ExampleShop implements Callable<Integer> {
         Runtime.getRuntime().removeShutdownHook(stop);
         audit.unbalanced().forEach(out::println);
         if (keep || !audit.good()) {
+            console.say(
+                    "To browse its messages, traces and groups in the console: " + script + " start --dir " + nodes);
             console.say("Books, data and logs are kept in " + directory);
         } else {
             cluster.wipe();

@@ -1,0 +1,167 @@
+package io.raftmq.broker.console.cluster;
+
+import static io.raftmq.broker.console.view.Cell.count;
+import static io.raftmq.broker.console.view.Cell.label;
+import static io.raftmq.broker.console.view.Cell.seconds;
+import static io.raftmq.broker.console.view.Cell.time;
+
+import io.raftmq.broker.console.view.Block;
+import io.raftmq.broker.console.view.Cell;
+import io.raftmq.broker.console.view.Links;
+import io.raftmq.broker.console.view.Tone;
+import io.raftmq.broker.stats.ClusterStats;
+import io.raftmq.broker.stats.GroupStats;
+import io.raftmq.broker.stats.NodeStats;
+import io.raftmq.broker.stats.PartitionStats;
+import io.raftmq.client.wire.proto.NodeReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds what is wrong in a snapshot, most serious first, each with what to do. */
+final class Problems {
+    private static final int MAX_SHOWN = 6;
+    private static final int DISK_WARNING_PERCENT = 80;
+    private static final long STALL_MS = 5_000;
+    private static final long CLOCK_OFFSET_MS = 5_000;
+    private static final int LAG_SECONDS = 300;
+    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
+
+    private final List<Block.Notice> found = new ArrayList<>();
+
+    private Problems() {}
+
+    static List<Block.Notice> of(ClusterStats cluster, boolean hasMetadataLeader) {
+        Problems problems = new Problems();
+        if (!hasMetadataLeader) {
+            problems.add(Tone.BAD, label("problem.metadata"), "/nodes", "problem.metadataAdvice");
+        }
+        cluster.nodes().forEach(node -> problems.checkNode(node, cluster.timeMs()));
+        problems.checkPartitions(cluster);
+        problems.checkGroups(cluster);
+        List<Block.Notice> found = problems.found;
+        if (found.isEmpty()) {
+            return List.of(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
+        }
+        found.sort(Comparator.comparing(Block.Notice::tone).reversed());
+        if (found.size() > MAX_SHOWN) {
+            int more = found.size() - MAX_SHOWN;
+            found.subList(MAX_SHOWN, found.size()).clear();
+            found.add(new Block.Notice(Tone.PLAIN, label("problem.more", more).to("/nodes"), Cell.NONE));
+        }
+        return found;
+    }
+
+    static List<Block.Notice> of(NodeStats node, long nowMs) {
+        Problems problems = new Problems();
+        problems.checkNode(node, nowMs);
+        return problems.found;
+    }
+
+    private void checkNode(NodeStats node, long nowMs) {
+        int id = node.id();
+        String link = Links.node(id);
+        NodeReport report = node.report();
+        if (node.isMissing()) {
+            add(Tone.BAD, label("problem.node", id, node.missingBecause()), link, "problem.nodeAdvice");
+            return;
+        }
+        if (report.getDiskFull() || report.getDiskUsedPercent() >= DISK_WARNING_PERCENT) {
+            add(
+                    report.getDiskFull() ? Tone.BAD : Tone.WARN,
+                    report.getDiskFull()
+                            ? label("problem.diskFull", id)
+                            : label("problem.disk", id, report.getDiskUsedPercent()),
+                    link,
+                    "problem.diskAdvice");
+        }
+        if (report.getDiskStalledMs() >= STALL_MS) {
+            add(
+                    Tone.BAD,
+                    label("problem.stall", id, seconds(report.getDiskStalledMs() / 1_000.0)),
+                    link,
+                    "problem.stallAdvice");
+        }
+        if (report.getQuarantinedCount() > 0) {
+            add(
+                    Tone.BAD,
+                    label("problem.quarantine", id, report.getQuarantinedCount()),
+                    link,
+                    "problem.quarantineAdvice");
+        }
+        if (report.getScrub().getEntriesUnrepairable() + report.getScrub().getCorruptFiles() > 0) {
+            add(Tone.BAD, label("problem.corrupt", id), link, "problem.corruptAdvice");
+        }
+        if (Math.abs(report.getClockOffsetMs()) >= CLOCK_OFFSET_MS) {
+            add(
+                    Tone.WARN,
+                    label("problem.clock", id, seconds(Math.abs(report.getClockOffsetMs()) / 1_000.0)),
+                    link,
+                    "problem.clockAdvice");
+        }
+        long expiry = report.getCertificateExpiryMs();
+        if (expiry > 0 && expiry - nowMs < CERTIFICATE_WARNING.toMillis()) {
+            add(
+                    expiry < nowMs ? Tone.BAD : Tone.WARN,
+                    label("problem.certificate", id, time(expiry)),
+                    link,
+                    "problem.certificateAdvice");
+        }
+    }
+
+    private void checkPartitions(ClusterStats cluster) {
+        List<PartitionStats> missing = cluster.missingPartitions();
+        if (!missing.isEmpty()) {
+            add(
+                    Tone.BAD,
+                    label("problem.leaderless", missing.size()),
+                    Links.topic(missing.get(0).topic()),
+                    "problem.leaderlessAdvice");
+        }
+        List<PartitionStats> behind =
+                cluster.partitions().filter(PartitionStats::isUnderReplicated).toList();
+        if (!behind.isEmpty()) {
+            add(Tone.WARN, label("problem.underReplicated", behind.size()), "/nodes", "problem.underReplicatedAdvice");
+        }
+    }
+
+    private void checkGroups(ClusterStats cluster) {
+        worst(cluster, group -> (double) group.backlog().blockedMessageGroups())
+                .ifPresent(group -> add(
+                        Tone.WARN,
+                        label(
+                                "problem.blocked",
+                                group.name(),
+                                count(group.backlog().blockedMessageGroups())),
+                        Links.group(group.name()),
+                        "problem.blockedAdvice"));
+        worst(cluster, group -> group.backlog().readySeconds() - LAG_SECONDS)
+                .ifPresent(group -> add(
+                        Tone.WARN,
+                        label(
+                                "problem.lag",
+                                group.name(),
+                                seconds(group.backlog().readySeconds())),
+                        Links.group(group.name()),
+                        "problem.lagAdvice"));
+        worst(cluster, group -> (double) group.backlog().deadLetters())
+                .ifPresent(group -> add(
+                        Tone.INFO,
+                        label("problem.deadLetters", count(cluster.backlog().deadLetters()), group.name()),
+                        "/dead-letters",
+                        "problem.deadLettersAdvice"));
+    }
+
+    private static Optional<GroupStats> worst(ClusterStats cluster, Function<GroupStats, Double> measure) {
+        return cluster.groups().stream()
+                .filter(group -> measure.apply(group) > 0)
+                .max(Comparator.comparing(measure));
+    }
+
+    private void add(Tone tone, Cell title, String link, String adviceKey) {
+        found.add(new Block.Notice(tone, title.to(link), label(adviceKey)));
+    }
+}

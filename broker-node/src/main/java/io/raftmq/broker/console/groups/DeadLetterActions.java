@@ -1,0 +1,147 @@
+package io.raftmq.broker.console.groups;
+
+import static io.raftmq.broker.console.view.Cell.count;
+import static io.raftmq.broker.console.view.Cell.label;
+
+import io.raftmq.broker.console.site.Action;
+import io.raftmq.broker.console.site.Inputs;
+import io.raftmq.broker.console.site.Outcome;
+import io.raftmq.broker.console.site.Site;
+import io.raftmq.broker.console.view.Cell;
+import io.raftmq.broker.console.view.Field;
+import io.raftmq.broker.console.view.Links;
+import io.raftmq.broker.http.Params;
+import io.raftmq.broker.http.WebRequest;
+import io.raftmq.client.Admin;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.DeadLetterPage;
+import io.raftmq.client.MessageId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Resending and deleting dead letters: the selected ones or, without a selection, all that match the filter. */
+public final class DeadLetterActions {
+    private static final int MAX_RATE = 500;
+    static final List<Field> FILTERS = List.of(
+            Field.line("topic", "col.topic", ""),
+            Field.line("key", "col.key", ""),
+            Field.line("tag", "col.tag", ""),
+            Field.line("from", "col.from", "-1h"),
+            Field.line("until", "col.until", "2026-01-31 12:00"));
+
+    private static final Field[] SELECTION = Stream.concat(
+                    Stream.of(
+                            Field.subject("group", "col.group"),
+                            Field.line("id", "dead.selected", "").as(Field.Input.FIXED)),
+                    FILTERS.stream().map(field -> field.as(Field.Input.FIXED)))
+            .toArray(Field[]::new);
+
+    static final Action RESEND = new Action(
+                    "dead-letters-resend",
+                    "action.resend",
+                    "action.resendHelp",
+                    "dlq resend",
+                    DeadLetterActions::resend)
+            .with(SELECTION)
+            .with(Field.line("rate", "field.resendRate", "").withOption(""))
+            .adding(DeadLetterActions::all)
+            .forGrantees();
+
+    static final Action DELETE = new Action(
+                    "dead-letters-delete",
+                    "action.delete",
+                    "action.deleteLettersHelp",
+                    "dlq delete",
+                    (request, form) -> {
+                        long deleted = selections(filter(request, form), form.all("id"))
+                                .mapToLong(each -> request.admin().deleteDeadLetters(form.text("group"), each))
+                                .sum();
+                        return new Outcome(
+                                label("done.lettersDeleted", count(deleted)), Links.deadLetters(form.text("group")));
+                    })
+            .with(SELECTION)
+            .adding(DeadLetterActions::all)
+            .confirming("group")
+            .forGrantees();
+
+    private DeadLetterActions() {}
+
+    public static void addTo(Site site) {
+        site.actions(RESEND, DELETE);
+    }
+
+    static DeadLetterFilter filter(WebRequest request, Params form) {
+        return new DeadLetterFilter(
+                form.optional("topic").orElse(null),
+                null,
+                form.optional("key").orElse(null),
+                form.optional("tag").orElse(null),
+                Inputs.instant(request, form, "from"),
+                Inputs.instant(request, form, "until"));
+    }
+
+    private static List<String> all(Params form) {
+        return form.all("id").isEmpty()
+                        && FILTERS.stream()
+                                .allMatch(field -> field.valueIn(form).isEmpty())
+                ? List.of("--all")
+                : List.of();
+    }
+
+    private static Stream<DeadLetterFilter> selections(DeadLetterFilter filter, List<String> ids) {
+        return ids.isEmpty()
+                ? Stream.of(filter)
+                : ids.stream().map(id -> filter.withMessageId(MessageId.parse(id))).toList().stream();
+    }
+
+    /**
+     * With a rate, one request resends one second's share, and the browser asks for the next. The end of the time range is fixed at
+     * the first, so that messages which fail again are not resent forever.
+     */
+    private static Outcome resend(WebRequest request, Params form) {
+        Admin admin = request.admin();
+        String group = form.text("group");
+        DeadLetterFilter filter = filter(request, form);
+        List<String> ids = form.all("id");
+        int rate = form.integer("rate", 1, MAX_RATE, 0);
+        String repeat = "";
+        List<String> rest = List.of();
+        long resent = form.number("resent", 0, Long.MAX_VALUE / 2, 0);
+        if (rate == 0) {
+            resent += selections(filter, ids)
+                    .mapToLong(each -> admin.resendDeadLetters(group, each))
+                    .sum();
+        } else {
+            Instant until = Objects.requireNonNullElseGet(filter.until(), Instant::now);
+            List<DeadLetterFilter> share;
+            boolean more;
+            if (ids.isEmpty()) {
+                DeadLetterPage page = admin.deadLetters(group, filter.withUntil(until), null, rate);
+                share = page.letters().stream()
+                        .map(letter ->
+                                DeadLetterFilter.all().withTopic(letter.topic()).withMessageId(letter.messageId()))
+                        .toList();
+                more = page.next() != null && !share.isEmpty();
+            } else {
+                share = selections(filter, ids).limit(rate).toList();
+                rest = ids.subList(share.size(), ids.size());
+                more = !rest.isEmpty();
+            }
+            resent += share.stream()
+                    .mapToLong(each -> admin.resendDeadLetters(group, each))
+                    .sum();
+            if (more) {
+                repeat = Links.changed(
+                        "", form, Map.of("id", "", "until", until.toString(), "resent", Long.toString(resent)));
+                for (String id : rest) {
+                    repeat = Links.with(repeat, "id", id);
+                }
+            }
+        }
+        Cell message = label(repeat.isEmpty() ? "done.resent" : "done.resending", count(resent));
+        return new Outcome(message, Links.deadLetters(group), List.of(), repeat.replaceFirst("^\\?", ""));
+    }
+}

@@ -1,0 +1,14 @@
+@import io.raftmq.broker.console.view.Block
+@import io.raftmq.broker.console.view.View
+@param View view
+@param Block.Body body
+<section class="card" id="body">
+  <header><h2>${view.text("col.body")} @if(body.truncated())<small>${view.text("body.truncated")}</small>@endif</h2></header>
+  @if(body.text().isPresent())
+    <pre id="body-text" tabindex="0">${body.text().get()}</pre>
+  @endif
+  <details open="${body.text().isEmpty()}">
+    <summary>${view.text("body.hex")}</summary>
+    <pre id="body-hex" tabindex="0">${body.hex()}</pre>
+  </details>
+</section>
