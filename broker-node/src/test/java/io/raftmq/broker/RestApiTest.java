@@ -290,7 +290,7 @@ class RestApiTest {
                         .startsWith("503")
                         .contains("missing nodes: [1]");
             }
-            for (String list : List.of("topics", "groups", "partitions")) {
+            for (String list : List.of("topics", "groups", "partitions", "clients")) {
                 assertThat(degraded.call("watcher", "GET /" + list, "").text("/missingNodes/0"))
                         .isEqualTo("1");
             }

@@ -1,6 +1,8 @@
 package io.raftmq.broker.rest;
 
 import io.raftmq.broker.http.HttpError;
+import io.raftmq.broker.stats.ClusterStats;
+import io.raftmq.broker.stats.NodeStats;
 import io.raftmq.client.AuditPage;
 import io.raftmq.client.ClientConnection;
 import io.raftmq.client.ClusterDescription;
@@ -14,13 +16,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The cluster, its nodes and its clients. */
 final class ClusterRoutes {
 
     private ClusterRoutes() {}
 
-    static void addTo(Operations api) {
+    static void addTo(Operations api, Supplier<CompletableFuture<ClusterStats>> stats) {
         api.observe("describeCluster", "/cluster", "Shows the nodes, their state and version, and the metadata leader")
                 .returns("Cluster", ClusterRoutes::describe);
         api.change("alterCluster", "PATCH", "/cluster", "Changes cluster-wide settings, and returns all of them")
@@ -38,7 +42,7 @@ final class ClusterRoutes {
                 .returnsPage("AuditEntry", ClusterRoutes::auditLog);
         api.observe("listClients", "/clients", "Lists the connected clients")
                 .with("node:int", "Only this node")
-                .returnsPage("Client", ClusterRoutes::clients);
+                .returnsPage("Client", in -> clients(in, FigureRoutes.snapshot(stats)));
         addNodes(api);
     }
 
@@ -90,17 +94,16 @@ final class ClusterRoutes {
         return Page.json(CliModels.auditLog(page), last, page.missingNodes());
     }
 
-    private static Object clients(Input in) {
+    private static Object clients(Input in, ClusterStats stats) {
         Integer only = in.integer("node", 0, Integer.MAX_VALUE);
         List<ClientConnection> found = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();
         if (only != null) {
             found.addAll(in.admin().listClients(only));
         } else {
-            ClusterDescription cluster = in.admin().describeCluster();
-            for (ClusterDescription.Node node : cluster.nodes()) {
-                boolean down = !node.alive() && cluster.metaLeader() >= 0; // only the metadata leader knows
-                if (down || !addClients(in, node.id(), found)) {
+            for (NodeStats node : stats.nodes()) {
+                // Calling a node that is down would take the whole timeout.
+                if (node.isMissing() || !addClients(in, node.id(), found)) {
                     missing.add(node.id());
                 }
             }

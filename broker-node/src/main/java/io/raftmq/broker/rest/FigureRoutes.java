@@ -57,7 +57,7 @@ final class FigureRoutes {
     }
 
     /** Waits here, so that lists are not built on the statistics thread. */
-    private static ClusterStats snapshot(Supplier<CompletableFuture<ClusterStats>> stats) throws Exception {
+    static ClusterStats snapshot(Supplier<CompletableFuture<ClusterStats>> stats) throws Exception {
         return stats.get().get(10, TimeUnit.SECONDS);
     }
 

@@ -18,7 +18,7 @@ public final class RestApi {
     public static void addTo(Router router, Supplier<CompletableFuture<ClusterStats>> stats) {
         Operations api = new Operations();
         FigureRoutes.addTo(api, stats);
-        ClusterRoutes.addTo(api);
+        ClusterRoutes.addTo(api, stats);
         TopicRoutes.addTo(api);
         GroupRoutes.addTo(api);
         SendRoutes.addTo(api);
