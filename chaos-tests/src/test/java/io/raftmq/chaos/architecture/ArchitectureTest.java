@@ -72,7 +72,8 @@ final class ArchitectureTest {
             .that()
             .resideInAnyPackage(ours("broker..", "meta.."))
             .and()
-            .resideOutsideOfPackages(ours("broker.http..", "broker.inprocess..", "broker.rest..", "broker.console.."))
+            .resideOutsideOfPackages(ours(
+                    "broker.http..", "broker.inprocess..", "broker.rest..", "broker.console..", "broker.migrate.."))
             .should()
             .dependOnClassesThat(
                     resideInAPackage("io.raftmq.client..").and(not(resideInAPackage("io.raftmq.client.wire.."))));

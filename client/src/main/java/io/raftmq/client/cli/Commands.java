@@ -33,6 +33,7 @@ final class Commands {
         BY_NAME.put("audit", AuditCommand.class);
         BY_NAME.put("partition", PartitionCommand.class);
         BY_NAME.put("leader", LeaderCommand.class);
+        BY_NAME.put("migrate", MigrateCommand.class);
         BY_NAME.put("profile", ProfileCommand.class);
         BY_NAME.put("completion", CompletionCommand.class);
         BY_NAME.put("version", VersionCommand.class);

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -211,6 +212,11 @@ final class RootCommand {
     }
 
     RaftMqClient connect() {
+        return connect(options -> {});
+    }
+
+    /** @param tried gets the options of each login attempt; the last are those of the client */
+    RaftMqClient connect(Consumer<ClientOptions> tried) {
         if (profile != null && !profile.isEmpty()) {
             useProfile(profile);
         }
@@ -239,7 +245,11 @@ final class RootCommand {
                 reachability.watch(problem -> warn(problem + ". Retrying for up to " + Units.text(timeout)));
             }
         }
-        return PasswordLogin.connect(connector, options, !json || terminal().err() ? this::warn : warning -> {});
+        Function<ClientOptions, RaftMqClient> observed = attempt -> {
+            tried.accept(attempt);
+            return connector.apply(attempt);
+        };
+        return PasswordLogin.connect(observed, options, !json || terminal().err() ? this::warn : warning -> {});
     }
 
     /** The command has ended: nothing more is printed in the background. */

@@ -59,6 +59,18 @@ public final class MessageFields {
         } else if (deliverAt != MessageRecord.UNSET) {
             properties.put(TIMER_USED, Long.toString(deliverAt));
         }
+        return record(sent, envelope, properties, deliverAt, level);
+    }
+
+    /** A message that a RocketMQ broker has delivered. Its delay properties are kept as text, and have no effect. */
+    public static MessageRecord toDeliveredRecord(SentMessage sent, long bornMs, String bornHost, int reconsumeTimes) {
+        Map<String, String> properties = new LinkedHashMap<>(sent.properties());
+        NOT_STORED.forEach(properties::remove);
+        return record(sent, new Envelope(bornMs, bornHost, reconsumeTimes, false), properties, MessageRecord.UNSET, 0);
+    }
+
+    private static MessageRecord record(
+            SentMessage sent, Envelope envelope, Map<String, String> properties, long deliverAt, int level) {
         String tag = properties.remove(TAGS);
         List<String> keys = takeKeys(properties);
         String messageGroup = properties.remove(SHARDING_KEY);

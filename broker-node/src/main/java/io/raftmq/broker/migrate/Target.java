@@ -1,0 +1,128 @@
+package io.raftmq.broker.migrate;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.netty.buffer.ByteBuf;
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.ClusterDescription;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.TopicDescription;
+import io.raftmq.client.net.Blocking;
+import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.ClientTls;
+import io.raftmq.client.net.Connections;
+import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Reply;
+import io.raftmq.client.net.RequestException;
+import io.raftmq.client.routing.ClusterCalls;
+import io.raftmq.client.routing.LeaderCalls;
+import io.raftmq.client.routing.Routes;
+import io.raftmq.client.routing.TopicRoute;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.ProduceRequest;
+import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.meta.record.FeatureLevel;
+import java.time.Duration;
+import java.util.Collection;
+
+/** Blocking native requests to the cluster that is migrated to. Thread-safe. */
+final class Target implements AutoCloseable {
+    private final Admin admin;
+    private final ClientOptions options;
+    private final String checkpointGroup;
+    private final ClientThreads threads;
+    private final Connections connections;
+    private final Routes routes;
+    private final LeaderCalls leaders;
+
+    Target(Admin admin, ClientOptions options) {
+        ClusterDescription cluster = admin.describeCluster();
+        if (cluster.featureLevel() < FeatureLevel.CLASSIC_GROUPS) {
+            throw new MigrationException("migration needs feature level " + FeatureLevel.CLASSIC_GROUPS
+                    + ", and the cluster has "
+                    + cluster.featureLevel() + "; upgrade all nodes, then run: raftmq cluster alter --feature-level "
+                    + FeatureLevel.CLASSIC_GROUPS);
+        }
+        this.admin = admin;
+        this.options = options;
+        checkpointGroup =
+                "raftmq-migrate-" + Integer.toHexString(cluster.clusterId().hashCode());
+        ClientTls tls = ClientTls.of(options);
+        threads = new ClientThreads("migrate", 1);
+        connections = new Connections(options, tls, threads);
+        routes = new Routes(connections, options);
+        connections.whenSilent(routes::silent);
+        leaders = new LeaderCalls(routes, connections, threads, options.requestTimeout());
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    /** The group whose committed offsets carry the checkpoints. Its name differs from cluster to cluster. */
+    String checkpointGroup() {
+        return checkpointGroup;
+    }
+
+    /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
+    <T> Reply<T> call(TopicDescription topic, int partition, ApiKey api, MessageLite header, Parser<T> parser) {
+        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+                topic.name(),
+                new LeaderCalls.Tie(topic.uid(), FailureCode.UNKNOWN_TOPIC),
+                partition,
+                api,
+                uid -> header,
+                parser,
+                Duration.ZERO,
+                options.adminTimeout(),
+                () -> true)));
+    }
+
+    /** One attempt, at the leader that {@link #call} last found. Takes over the batch. */
+    ProduceResponse produce(TopicDescription topic, int partition, ByteBuf batch) {
+        TopicRoute route = routes.peek(topic.name());
+        Endpoint leader =
+                route == null || partition >= route.partitions().size() ? null : routes.leader(route, partition);
+        if (route == null || leader == null) {
+            batch.release();
+            throw RequestException.noLeader(topic.name() + "-" + partition + " has no leader")
+                    .toPublic();
+        }
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .build();
+        return Blocking.await(connections.send(
+                        route.leader(partition),
+                        leader,
+                        ApiKey.PRODUCE,
+                        request,
+                        batch,
+                        ProduceResponse.parser(),
+                        options.requestTimeout()))
+                .header();
+    }
+
+    void registerGroup(String group, Collection<String> topics) {
+        RegisterClassicGroupRequest.Builder request =
+                RegisterClassicGroupRequest.newBuilder().setGroup(group);
+        topics.forEach(topic ->
+                request.addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic)));
+        Blocking.await(new ClusterCalls(routes, connections, threads)
+                .call(
+                        ApiKey.REGISTER_CLASSIC_GROUP,
+                        request.build(),
+                        RegisterClassicGroupResponse.parser(),
+                        options.adminTimeout()));
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+        threads.close();
+    }
+}
