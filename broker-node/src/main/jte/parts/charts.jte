@@ -8,7 +8,7 @@
     @if(charts.isEmpty())
       <p class="empty">${view.text("chart.empty")}</p>
     @else
-      <div class="plot" id="rates-chart" data-series="${charts.rates()}" data-labels="${view.text("col.in")}|${view.text("col.out")}" data-colors="--accent|--teal"></div>
+      <div class="plot" id="rates-chart" data-series="${charts.rates()}" data-labels="${charts.hasIn() ? view.text("col.in") + "|" : ""}${view.text("col.out")}" data-colors="${charts.hasIn() ? "--accent|" : ""}--teal"></div>
     @endif
   </section>
   <section class="card">

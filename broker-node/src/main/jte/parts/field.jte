@@ -22,7 +22,7 @@
     @if(field.input() == Field.Input.SELECT)
       <select id="${id}" name="${field.name()}">
         @for(String choice : field.choices())
-          <option value="${choice}" selected="${choice.equalsIgnoreCase(value)}">${choice}</option>
+          <option value="${choice}" selected="${choice.equalsIgnoreCase(value)}">${choice.isEmpty() ? view.text("form.default") : choice}</option>
         @endfor
       </select>
     @elseif(field.input() == Field.Input.LINES)

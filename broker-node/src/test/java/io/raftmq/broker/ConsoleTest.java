@@ -264,7 +264,7 @@ class ConsoleTest {
                 "none",
                 "expired-to",
                 "NOWHERE");
-        assertThat(page("/groups/audit")).contains("1s*2.0..10m", "BLOCK");
+        assertThat(page("/groups/audit")).contains("1s*2.0..10m", "Retried forever");
         assertThat(post(
                                 "boss",
                                 "/actions/group-reset",
@@ -292,15 +292,15 @@ class ConsoleTest {
 
     @Test
     void deadLettersAreListedExportedResentAtARateAndDeleted() throws Exception {
-        admin.createTopic("jobs", 1, TopicSettings.defaults());
-        producer.sendBatch(
-                Collections.nCopies(56, Message.builder("jobs").body("job").build()));
+        admin.createTopic("jobs", 9, TopicSettings.defaults());
+        producer.sendBatch(Collections.nCopies(
+                56, Message.builder("jobs").body("job").partition(4).build()));
         List<MessageView> dead;
         try (SimpleConsumer consumer = consumer("workers", "jobs")) {
             dead = receive(consumer, 56);
             dead.forEach(message -> consumer.reject(message, "=" + MARKUP));
         }
-        Nodes.await("counted", () -> page("/dead-letters").contains("/dead-letters/workers"));
+        Nodes.await("counted", () -> page("/dead-letters").contains(">56</span>"));
         String first = page("/dead-letters/workers");
         assertThat(first).contains("Rejected", "&lt;img").doesNotContain("<img src=x");
         assertThat(page(attribute(first, "href=\"([^\"]+)\" data-action=\"next\""))

@@ -77,6 +77,19 @@ public interface Admin {
     DeadLetterPage deadLetters(String group, DeadLetterFilter filter, DeadLetterPage.@Nullable Position after, int max);
 
     /**
+     * Like {@link #deadLetters(String, DeadLetterFilter, DeadLetterPage.Position, int)}, but asks only these partitions, in
+     * this order. They must include the partition of {@code after}.
+     */
+    default DeadLetterPage deadLetters(
+            String group,
+            List<TopicPartition> partitions,
+            DeadLetterFilter filter,
+            DeadLetterPage.@Nullable Position after,
+            int max) {
+        throw new UnsupportedOperationException("deadLetters");
+    }
+
+    /**
      * Resends dead letters to their own group only. Each message leaves the dead letter queue and is delivered as if
      * for the first time. The two steps are atomic, even across a failover. The message's time to live no longer
      * applies.
@@ -291,10 +304,15 @@ public interface Admin {
      */
     List<OpenTransaction> openTransactions(String topic, String group, int most);
 
+    /** Like {@link #openTransactions(String, String, int)}, but asks only the partitions with these numbers. */
+    default List<OpenTransaction> openTransactions(String topic, List<Integer> partitions, String group, int most) {
+        throw new UnsupportedOperationException("openTransactions");
+    }
+
     /**
      * Commits or rolls back a transaction on behalf of its producers. The decision is final.
      *
-     * @param id the half message's id, as returned by {@link #openTransactions}
+     * @param id the half message's id, as returned by {@link #openTransactions(String, String, int)}
      * @param decision COMMIT or ROLLBACK; repeating the existing decision succeeds
      * @throws IllegalArgumentException if the id is not a {@link MessageId#held} id
      * @throws RaftMqException TRANSACTION_DECIDED if the opposite was decided; UNKNOWN_TRANSACTION if there is no such

@@ -67,6 +67,12 @@
 
   const selecting = () => !getSelection().isCollapsed && main.contains(getSelection().anchorNode);
 
+  // The newest messages come and go, and the row that has the keyboard's focus must not.
+  function losesFocus(page) {
+    const row = main.querySelector(':focus-visible')?.closest('[data-row]');
+    return row && !page.querySelector(`[data-row="${CSS.escape(row.dataset.row)}"]`);
+  }
+
   async function refresh(forced) {
     const ticket = ++lastRefresh;
     let problem = null;
@@ -76,7 +82,7 @@
       if (failure === 401) return location.reload();
       if (failure) {
         problem = page.querySelector('.notice strong').textContent;
-      } else if (forced || !selecting()) {
+      } else if (forced || !(selecting() || losesFocus(page))) {
         const focused = document.activeElement;
         morph(main, page.getElementById('main'));
         if (focused !== document.activeElement && focused.isConnected) focused.focus({preventScroll: true});

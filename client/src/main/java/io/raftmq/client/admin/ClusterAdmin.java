@@ -256,10 +256,25 @@ public final class ClusterAdmin implements Admin {
     @Override
     public DeadLetterPage deadLetters(
             String group, DeadLetterFilter filter, DeadLetterPage.@Nullable Position after, int max) {
+        checkPageSize(max);
+        return deadLetters.list(group, groups.deadLetterPartitions(group, filter), filter, after, max);
+    }
+
+    @Override
+    public DeadLetterPage deadLetters(
+            String group,
+            List<TopicPartition> partitions,
+            DeadLetterFilter filter,
+            DeadLetterPage.@Nullable Position after,
+            int max) {
+        checkPageSize(max);
+        return deadLetters.list(group, partitions, filter, after, max);
+    }
+
+    private static void checkPageSize(int max) {
         if (max < 1 || max > MOST_LETTERS) {
             throw new IllegalArgumentException("max must be 1 to " + MOST_LETTERS + ", not " + max);
         }
-        return deadLetters.list(group, groups.deadLetterPartitions(group, filter), filter, after, max);
     }
 
     @Override
@@ -275,6 +290,15 @@ public final class ClusterAdmin implements Admin {
     @Override
     public List<OpenTransaction> openTransactions(String topic, String group, int most) {
         return transactions.open(topics.known(topic), group, most);
+    }
+
+    @Override
+    public List<OpenTransaction> openTransactions(String topic, List<Integer> partitions, String group, int most) {
+        TopicDescription whole = topics.known(topic);
+        List<TopicDescription.Partition> chosen = whole.partitions().stream()
+                .filter(each -> partitions.contains(each.partition()))
+                .toList();
+        return transactions.open(new TopicDescription(topic, whole.uid(), chosen, whole.settings()), group, most);
     }
 
     @Override

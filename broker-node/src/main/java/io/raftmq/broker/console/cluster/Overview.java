@@ -89,6 +89,6 @@ public final class Overview {
                         rate(topic.rates().messagesOut()),
                         count(topic.messages()),
                         bytes((double) topic.bytes())));
-        return page.add(Block.Charts.over(history.cluster())).add(groups).add(topics);
+        return page.add(Block.Charts.over(history.cluster(), true)).add(groups).add(topics);
     }
 }

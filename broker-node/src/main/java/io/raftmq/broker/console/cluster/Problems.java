@@ -41,11 +41,11 @@ final class Problems {
         }
         cluster.nodes().forEach(node -> problems.checkNode(node, cluster.timeMs()));
         problems.checkPartitions(cluster);
-        problems.checkGroups(cluster);
         List<Block.Notice> found = problems.found;
         if (found.isEmpty()) {
-            return List.of(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
+            found.add(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
         }
+        problems.checkGroups(cluster);
         found.sort(Comparator.comparing(Block.Notice::tone).reversed());
         if (found.size() > MAX_SHOWN) {
             int more = found.size() - MAX_SHOWN;
@@ -66,7 +66,11 @@ final class Problems {
         String link = Links.node(id);
         NodeReport report = node.report();
         if (node.isMissing()) {
-            add(Tone.BAD, label("problem.node", id, node.missingBecause()), link, "problem.nodeAdvice");
+            add(
+                    Tone.BAD,
+                    label("problem.node", id, node.missingBecause().replace("/<unresolved>", "")),
+                    link,
+                    "problem.nodeAdvice");
             return;
         }
         if (report.getDiskFull() || report.getDiskUsedPercent() >= DISK_WARNING_PERCENT) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.console.groups;
 import static io.raftmq.broker.console.view.Cell.count;
 import static io.raftmq.broker.console.view.Cell.label;
 
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.console.site.Action;
 import io.raftmq.broker.console.site.Inputs;
 import io.raftmq.broker.console.site.Outcome;
@@ -13,13 +14,20 @@ import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.http.Params;
 import io.raftmq.broker.http.WebRequest;
 import io.raftmq.client.Admin;
+import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.MessageId;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
+import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Resending and deleting dead letters: the selected ones or, without a selection, all that match the filter. */
@@ -101,7 +109,7 @@ public final class DeadLetterActions {
      * With a rate, one request resends one second's share, and the browser asks for the next. The end of the time range is fixed at
      * the first, so that messages which fail again are not resent forever.
      */
-    private static Outcome resend(WebRequest request, Params form) {
+    private static Outcome resend(WebRequest request, Params form) throws Exception {
         Admin admin = request.admin();
         String group = form.text("group");
         DeadLetterFilter filter = filter(request, form);
@@ -116,23 +124,20 @@ public final class DeadLetterActions {
                     .sum();
         } else {
             Instant until = Objects.requireNonNullElseGet(filter.until(), Instant::now);
-            List<DeadLetterFilter> share;
+
             boolean more;
             if (ids.isEmpty()) {
                 DeadLetterPage page = admin.deadLetters(group, filter.withUntil(until), null, rate);
-                share = page.letters().stream()
-                        .map(letter ->
-                                DeadLetterFilter.all().withTopic(letter.topic()).withMessageId(letter.messageId()))
-                        .toList();
-                more = page.next() != null && !share.isEmpty();
+                resent += resendListed(request, group, page.letters());
+                more = page.next() != null;
             } else {
-                share = selections(filter, ids).limit(rate).toList();
-                rest = ids.subList(share.size(), ids.size());
+                int share = Math.min(rate, ids.size());
+                resent += selections(filter, ids.subList(0, share))
+                        .mapToLong(each -> admin.resendDeadLetters(group, each))
+                        .sum();
+                rest = ids.subList(share, ids.size());
                 more = !rest.isEmpty();
             }
-            resent += share.stream()
-                    .mapToLong(each -> admin.resendDeadLetters(group, each))
-                    .sum();
             if (more) {
                 repeat = Links.changed(
                         "", form, Map.of("id", "", "until", until.toString(), "resent", Long.toString(resent)));
@@ -143,5 +148,30 @@ public final class DeadLetterActions {
         }
         Cell message = label(repeat.isEmpty() ? "done.resent" : "done.resending", count(resent));
         return new Outcome(message, Links.deadLetters(group), List.of(), repeat.replaceFirst("^\\?", ""));
+    }
+
+    /** By number, with one request for each partition: a resend by id searches the partition's dead letters each time. */
+    private static long resendListed(WebRequest request, String group, List<DeadLetter> letters) throws Exception {
+        Map<TopicPartition, TakeDeadLettersRequest.Builder> requests = new LinkedHashMap<>();
+        for (DeadLetter letter : letters) {
+            MessageId id = letter.messageId();
+            requests.computeIfAbsent(
+                            new TopicPartition(letter.topic(), id.partition()),
+                            absent -> TakeDeadLettersRequest.newBuilder()
+                                    .setGroup(group)
+                                    .setTopicUid(id.topicUid())
+                                    .setPartition(id.partition()))
+                    .addNumbers(letter.number());
+        }
+        long resent = 0;
+        for (TakeDeadLettersRequest.Builder take : requests.values()) {
+            resent += request.client()
+                    .call(Request.of(ApiKey.RESEND_DEAD_LETTERS, take.build(), TakeDeadLettersResponse.parser())
+                            .asRepeatable())
+                    .get(30, TimeUnit.SECONDS)
+                    .header()
+                    .getTaken();
+        }
+        return resent;
     }
 }

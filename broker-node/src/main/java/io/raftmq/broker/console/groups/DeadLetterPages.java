@@ -24,7 +24,9 @@ import io.raftmq.broker.http.Params;
 import io.raftmq.broker.http.WebRequest;
 import io.raftmq.broker.http.WebResponse;
 import io.raftmq.broker.stats.ClusterStats;
+import io.raftmq.broker.stats.GroupProgress;
 import io.raftmq.broker.stats.GroupStats;
+import io.raftmq.broker.stats.PartitionStats;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
@@ -32,6 +34,7 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Dead letters: counted by group, listed for one group, and exported. */
 public final class DeadLetterPages {
+    private static final int FEW_PARTITIONS = 8;
     private static final int EXPORT_ROWS = 10_000;
     private static final int EXPORT_CHARS = 16 << 20;
 
@@ -48,7 +52,7 @@ public final class DeadLetterPages {
 
     public static void addTo(Site site) {
         site.figures("/dead-letters", (request, cluster) -> summary(cluster));
-        site.page("/dead-letters/{group}", Need.READ_BODIES, DeadLetterPages::list);
+        site.page("/dead-letters/{group}", Need.READ_BODIES, request -> list(request, site.snapshot()));
         site.download("/dead-letters/{group}/export", DeadLetterPages::export);
     }
 
@@ -71,15 +75,14 @@ public final class DeadLetterPages {
         return new Page(Section.DEAD_LETTERS, "dead.about").add(table);
     }
 
-    private static Page list(WebRequest request) {
+    private static Page list(WebRequest request, ClusterStats cluster) {
         String group = request.path("group");
         Params query = request.query();
         Page page = new Page(Section.DEAD_LETTERS, text(group))
                 .add(new Block.Search("search", DeadLetterActions.FILTERS, query));
         DeadLetterPage found;
         try {
-            found = request.admin()
-                    .deadLetters(group, DeadLetterActions.filter(request, query), position(query), Table.PAGE_ROWS);
+            found = firstPage(request, cluster, position(query));
         } catch (RaftMqException | IllegalArgumentException | HttpError e) {
             return page.add(new Block.Notice(Tone.BAD, text(HttpError.of(e).message()), Cell.NONE));
         }
@@ -133,6 +136,33 @@ public final class DeadLetterPages {
                     Permission.READ_BODIES));
         }
         return page.add(table);
+    }
+
+    /** In large topics it asks only the partitions that had dead letters in the snapshot. */
+    private static DeadLetterPage firstPage(
+            WebRequest request, ClusterStats cluster, DeadLetterPage.@Nullable Position after) {
+        String group = request.path("group");
+        DeadLetterFilter filter = DeadLetterActions.filter(request, request.query());
+        List<PartitionStats> all = cluster.group(group).stream()
+                .flatMap(found -> found.topics().stream())
+                .filter(each -> filter.topic() == null || each.topic().equals(filter.topic()))
+                .flatMap(each -> cluster.topic(each.topic()).stream())
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
+        if (all.size() <= FEW_PARTITIONS || !request.may(Need.OBSERVE)) {
+            return request.admin().deadLetters(group, filter, after, Table.PAGE_ROWS);
+        }
+        List<TopicPartition> asked = new ArrayList<>();
+        for (PartitionStats partition : all) {
+            TopicPartition where = new TopicPartition(partition.topic(), partition.partition());
+            GroupProgress progress = partition.groups().get(group);
+            if (partition.isMissing()
+                    || (progress != null && progress.backlog().deadLetters() > 0)
+                    || (after != null && after.partition().equals(where))) {
+                asked.add(where);
+            }
+        }
+        return request.admin().deadLetters(group, asked, filter, after, Table.PAGE_ROWS);
     }
 
     private static DeadLetterPage.@Nullable Position position(Params query) {

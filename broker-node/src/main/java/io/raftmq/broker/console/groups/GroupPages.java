@@ -156,7 +156,7 @@ public final class GroupPages {
                         .and("col.inFlight", count(backlog.inFlight()))
                         .and("col.retrying", count(backlog.retrying()))
                         .and("nav.deadLetters", deadLetters(group)))
-                .add(Block.Charts.over(history.group(name)))
+                .add(Block.Charts.over(history.group(name), false))
                 .add(topics);
         Optional<GroupDescription> known = description;
         request.query()
@@ -230,10 +230,20 @@ public final class GroupPages {
                 .and("col.mode", mode(group))
                 .and("group.retry", code(RetryPolicies.format(settings.retry())))
                 .and("group.maxAttempts", text(settings.maxAttempts()))
-                .and("group.whenExhausted", text(settings.whenExhausted()))
+                .and(
+                        "group.whenExhausted",
+                        label(
+                                settings.whenExhausted() == GroupSettings.WhenExhausted.BLOCK
+                                        ? "group.retryForever"
+                                        : "nav.deadLetters"))
                 .and("group.consumeTimeout", duration(settings.consumeTimeout()))
                 .and("group.deadLetterRetention", duration(settings.deadLetterRetention()))
-                .and("group.expiredTo", text(settings.expiredTo()));
+                .and(
+                        "group.expiredTo",
+                        label(
+                                settings.expiredTo() == GroupSettings.ExpiredTo.DEAD_LETTER
+                                        ? "nav.deadLetters"
+                                        : "group.dropped"));
     }
 
     private static Cell duration(@Nullable Duration value) {

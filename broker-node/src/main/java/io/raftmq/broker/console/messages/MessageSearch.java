@@ -23,24 +23,21 @@ import io.raftmq.broker.http.Params;
 import io.raftmq.broker.http.WebRequest;
 import io.raftmq.broker.stats.PartitionStats;
 import io.raftmq.broker.stats.TopicStats;
-import io.raftmq.client.Admin;
 import io.raftmq.client.Filter;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
-import io.raftmq.client.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.stream.Stream;
 
 /** Finds messages by id, key, time or filter, or shows a topic's newest ones. It leases nothing. */
 public final class MessageSearch {
     private static final int MAX_RESULTS = 200;
     private static final int MAX_SUGGESTIONS = 1_000;
-    private static final int TAIL_MESSAGES = 25;
+
     private static final int TAIL_PARTITIONS = 16;
     private static final List<String> CRITERIA = List.of("key", "unique-id", "from", "to", "filter");
 
@@ -94,7 +91,7 @@ public final class MessageSearch {
             return id.isEmpty()
                             && CRITERIA.stream()
                                     .allMatch(name -> query.optional(name).isEmpty())
-                    ? tail(page, request.admin(), topic, partition)
+                    ? tail(page, request, topic, partition)
                     : search(page, request, topic, partition, id);
         } catch (RaftMqException | IllegalArgumentException | HttpError e) {
             return page.add(new Block.Notice(Tone.BAD, text(HttpError.of(e).message()), Cell.NONE));
@@ -111,15 +108,16 @@ public final class MessageSearch {
                 Inputs.instant(request, query, "from"),
                 Inputs.instant(request, query, "to"),
                 query.optional("filter", Filter::new).orElse(Filter.all()));
-        Table results = table("messages.results", List.of());
-        int[] seen = {0};
+        List<List<Cell>> rows;
         try (Stream<MessageView> found = request.admin().find(wanted)) {
-            found.limit(MAX_RESULTS).forEach(message -> {
-                results.row(row(message));
-                seen[0]++;
-            });
+            // Rows, not messages, so that large bodies are not all held at once.
+            rows = found.limit(MAX_RESULTS)
+                    .map(message -> List.of(row(message)))
+                    .toList();
         }
-        if (seen[0] == MAX_RESULTS) {
+        Table results = table("messages.results", List.of());
+        rows.forEach(row -> results.row(row.toArray(Cell[]::new)));
+        if (rows.size() == MAX_RESULTS) {
             page.add(new Block.Notice(Tone.INFO, label("messages.limited", MAX_RESULTS), Cell.NONE));
         }
         ShellCommand command = new ShellCommand("message query")
@@ -130,10 +128,11 @@ public final class MessageSearch {
         return page.add(results).add(new Block.Shell(command.toString()));
     }
 
-    /** Merges the ends of the busiest partitions, newest first. */
-    private Page tail(Page page, Admin admin, String topic, int only) throws Exception {
-        Optional<TopicStats> visible =
-                admin.describeTopic(topic).isPresent() ? site.snapshot().topic(topic) : Optional.empty();
+    /** Shows the ends of the busiest partitions. */
+    private Page tail(Page page, WebRequest request, String topic, int only) throws Exception {
+        Optional<TopicStats> visible = request.admin().describeTopic(topic).isPresent()
+                ? site.snapshot().topic(topic)
+                : Optional.empty();
         List<PartitionStats> partitions =
                 visible.orElseThrow(() -> HttpError.notFound("there is no topic " + topic)).partitions().stream()
                         .filter(partition -> only < 0 || partition.partition() == only)
@@ -150,23 +149,12 @@ public final class MessageSearch {
         if (filled.size() > TAIL_PARTITIONS) {
             page.add(new Block.Notice(Tone.INFO, label("messages.somePartitions", TAIL_PARTITIONS), Cell.NONE));
         }
-        PriorityQueue<MessageView> ends =
-                new PriorityQueue<>(Comparator.comparing(MessageView::storeTime).reversed());
-        filled.stream()
-                .limit(TAIL_PARTITIONS)
-                .forEach(partition -> admin.message(
-                                new TopicPartition(topic, partition.partition()),
-                                partition.report().getEndOffset() - 1)
-                        .ifPresent(ends::add));
-        Table newest = table("messages.newest", List.of());
-        for (int i = 0; i < TAIL_MESSAGES && !ends.isEmpty(); i++) {
-            MessageView message = ends.remove();
-            newest.row(row(message));
-            if (message.offset() > 0) {
-                admin.message(message.topicPartition(), message.offset() - 1).ifPresent(ends::add);
-            }
-        }
-        return page.add(newest);
+        return page.add(table(
+                "messages.newest",
+                Tail.of(
+                        request,
+                        visible.orElseThrow().topic().uid(),
+                        filled.stream().limit(TAIL_PARTITIONS).toList())));
     }
 
     private static Table table(String key, List<MessageView> messages) {

@@ -98,9 +98,14 @@ public final class WaitingPage {
                 "waiting.checks",
                 "col.expires",
                 "");
-        int open = (int) Math.min(MAX_LISTED, topic.openTransactions());
-        for (OpenTransaction each :
-                open == 0 ? List.<OpenTransaction>of() : request.admin().openTransactions(name, "", open)) {
+        List<Integer> undecided = topic.partitions().stream()
+                .filter(partition ->
+                        partition.report().getOpenTransactions() > 0 && (only < 0 || partition.partition() == only))
+                .map(PartitionStats::partition)
+                .toList();
+        for (OpenTransaction each : undecided.isEmpty()
+                ? List.<OpenTransaction>of()
+                : request.admin().openTransactions(name, undecided, "", MAX_LISTED)) {
             transactions.row(
                     code(each.id()).to(Links.message(each.id())),
                     text(each.group()),

@@ -137,7 +137,7 @@ public final class TopicPages {
                         .and("col.messagesOut", rate(topic.rates().messagesOut()))
                         .and("col.timers", count(topic.pendingTimers()).to(waiting))
                         .and("col.transactions", count(topic.openTransactions()).to(waiting)))
-                .add(Block.Charts.over(history.topic(name)))
+                .add(Block.Charts.over(history.topic(name), true))
                 .add(groups)
                 .add(PartitionTable.of(topic.partitions().stream()))
                 .add(Block.Facts.titled("settings", "col.settings")

@@ -38,13 +38,15 @@ public interface Block {
     }
 
     /** Charts of rates and lag, each as JSON columns: seconds since 1970, then the series. */
-    record Charts(String rates, String lag, boolean isEmpty) implements Block {
-        public static Charts over(List<History.Sample> samples) {
+    record Charts(String rates, String lag, boolean hasIn, boolean isEmpty) implements Block {
+        /** @param hasIn false for a group, which has no incoming rate */
+        public static Charts over(List<History.Sample> samples, boolean hasIn) {
             String times = column(samples, sample -> sample.timeMs() / 1_000);
             return new Charts(
-                    "[" + times + "," + known(samples, History.Sample::messagesIn) + ","
+                    "[" + times + "," + (hasIn ? known(samples, History.Sample::messagesIn) + "," : "")
                             + known(samples, History.Sample::messagesOut) + "]",
                     "[" + times + "," + known(samples, sample -> (double) sample.lag()) + "]",
+                    hasIn,
                     samples.size() < 2);
         }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Cell(
         Kind kind, String text, double value, List<Cell> arguments, String href, Tone tone, List<Button> buttons) {
     public static final Cell NONE = text("");
+    private static final int LONG_CHARS = 36;
 
     /** How a cell is formatted. */
     public enum Kind {
@@ -118,7 +119,8 @@ public record Cell(
     }
 
     public String style() {
-        return kind.name().toLowerCase(Locale.ROOT) + " " + tone.style() + (isNumber() && value == 0 ? " zero" : "");
+        return kind.name().toLowerCase(Locale.ROOT) + " " + tone.style() + (isNumber() && value == 0 ? " zero" : "")
+                + (text.length() > LONG_CHARS ? " long" : "");
     }
 
     public String isoTime() {

@@ -49,8 +49,9 @@ public final class Table implements Block {
         return rows.isEmpty();
     }
 
+    /** Not if its rows can be selected: the actions on all rows would not heed the filter. */
     public boolean isSearchable() {
-        return rows.size() >= SEARCH_FROM_ROWS;
+        return rows.size() >= SEARCH_FROM_ROWS && !selects(0);
     }
 
     public boolean isNumeric(int column) {
