@@ -5,6 +5,7 @@ import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.http.Router;
@@ -35,6 +36,7 @@ public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
 
     private final BrokerConfig config;
+    private final LiveSettings settings;
     private final FaultHandler faults;
     private final Consumer<String> stopNode;
     private final ClosingOrder closing = new ClosingOrder();
@@ -50,6 +52,7 @@ public final class BrokerNode implements AutoCloseable {
      */
     public BrokerNode(BrokerConfig config, FaultHandler faults, Consumer<String> stopNode) {
         this.config = config;
+        this.settings = new LiveSettings(config);
         this.faults = faults;
         this.stopNode = stopNode;
     }
@@ -89,6 +92,10 @@ public final class BrokerNode implements AutoCloseable {
     /** Returns the HTTP port for health, metrics and status, or -1 if it is disabled. */
     public int httpPort() {
         return http == null ? -1 : http.port();
+    }
+
+    LiveSettings settings() {
+        return settings;
     }
 
     /** The routes of the HTTP port. */
@@ -139,7 +146,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private void startIn(DataDirectory directory)
             throws IdentityException, NotTakenException, IOException, InterruptedException {
-        NodeAssembly assembly = new NodeAssembly(config, directory, closing);
+        NodeAssembly assembly = new NodeAssembly(config, settings, directory, closing);
         NodeAssembly.Network network = assembly.openNetwork();
         int port = network.server().port();
         RegisterNodeRequest registration =

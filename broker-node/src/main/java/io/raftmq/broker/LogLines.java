@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import io.raftmq.broker.config.LoadedConfig;
+import io.raftmq.broker.config.Setting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -18,6 +19,9 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
 
     /** Must be called before the first logger is created. */
     static void configure(LoadedConfig loaded) {
+        loaded.values().stream()
+                .filter(value -> value.setting() == Setting.LOG_LEVEL && !value.isDefault())
+                .forEach(value -> System.setProperty(Setting.LOG_LEVEL.environmentName(), value.text()));
         loaded.config().logFile().ifPresent(file -> {
             System.setProperty(FILE_PROPERTY, file.toString());
             System.setProperty(MAX_BYTES_PROPERTY, Long.toString(loaded.logFileMaxBytes()));

@@ -14,6 +14,8 @@ import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
@@ -83,6 +85,7 @@ final class NodeAssembly {
     private static final int READERS = 2;
 
     private final BrokerConfig config;
+    private final LiveSettings settings;
     private final DataDirectory directory;
     private final ClosingOrder closing;
     private volatile Optional<RemotingGateway> startedGateway = Optional.empty();
@@ -114,8 +117,9 @@ final class NodeAssembly {
     /** What front ends call, and the RocketMQ gateway if it is on. */
     record Serving(BrokerApi api, @Nullable RemotingGateway rocketMq) {}
 
-    NodeAssembly(BrokerConfig config, DataDirectory directory, ClosingOrder closing) {
+    NodeAssembly(BrokerConfig config, LiveSettings settings, DataDirectory directory, ClosingOrder closing) {
         this.config = config;
+        this.settings = settings;
         this.directory = directory;
         this.closing = closing;
     }
@@ -208,6 +212,7 @@ final class NodeAssembly {
         BrokerCounters counters = new BrokerCounters();
         DiskWatch disk = new DiskWatch(
                 new FileSystemSpace(config.dataDir()), config.storage(), store::stats, network.server()::requestBytes);
+        OverrideFeed.start(settings, meta, network.server(), store, disk);
         disk.look();
         Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
         NodeAgent agent = closing.add(
@@ -247,6 +252,7 @@ final class NodeAssembly {
                 agent,
                 new NodeServices(
                         config,
+                        settings,
                         meta,
                         storage.metaForwarder(),
                         images,
@@ -257,6 +263,8 @@ final class NodeAssembly {
                         counters,
                         quotas,
                         disk::admits,
+                        disk::usedPercent,
+                        network.server()::openConnections,
                         System::nanoTime),
                 new NodeView(
                         config,
@@ -307,8 +315,8 @@ final class NodeAssembly {
         access.serve(storage.meta());
         SecretResealer.start(access, storage.meta(), storage.timer());
         if (config.storage().scrubInterval().toMillis() > 0) {
-            store.scrubber()
-                    .schedule(config.storage().scrubInterval(), config.storage().scrubRate());
+            settings.withCurrent(
+                    now -> store.scrubber().schedule(config.storage().scrubInterval(), now.number(Setting.SCRUB_RATE)));
         }
         BrokerApi api = new RoutedApi(
                 config.nodeId(),

@@ -50,6 +50,7 @@ final class NodeProcess {
             exitCode.set(StartException.NOT_TAKEN);
             stop.countDown();
         });
+        node.settings().onLogLevels(new LogLevels());
         Thread hook = new Thread(
                 () -> {
                     if (exitCode.get() == STOPPED) {

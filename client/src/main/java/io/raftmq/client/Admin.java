@@ -362,6 +362,62 @@ public interface Admin {
     void transferLeader(TopicPartition partition, int nodeId);
 
     /**
+     * Returns every setting of a running node, with its origin. Requires an administrator.
+     */
+    default NodeSettings nodeSettings(int nodeId) {
+        throw new UnsupportedOperationException("nodeSettings");
+    }
+
+    /**
+     * Overrides live node settings, or removes overrides. The change is in force on return, and after restarts.
+     *
+     * @return the nodes that did not respond; they apply the change when they are back
+     * @throws RaftMqException INVALID_ARGUMENT if a setting is not live, a value is not valid on some node, or the change needs force; FEATURE_LEVEL below feature level 3
+     */
+    default List<Integer> alterSettings(SettingsChange change) {
+        throw new UnsupportedOperationException("alterSettings");
+    }
+
+    /**
+     * Changes a topic's replication factor. Its partitions follow in the background; see {@link #moveProgress}.
+     *
+     * @throws RaftMqException INVALID_PLACEMENT if too few nodes can take replicas; FEATURE_LEVEL below feature level 3
+     */
+    default TopicDescription setReplicationFactor(String topic, int replicas) {
+        throw new UnsupportedOperationException("setReplicationFactor");
+    }
+
+    /**
+     * Plans a rebalance, and changes nothing. Needs feature level 3.
+     */
+    default RebalancePlan planRebalance() {
+        throw new UnsupportedOperationException("planRebalance");
+    }
+
+    /**
+     * Queues a plan's moves in place of those of an earlier rebalance. The cluster carries them out, and skips a partition that has moved since it was planned.
+     *
+     * @param maxConcurrentMoves 1 to 64
+     */
+    default void startRebalance(RebalancePlan plan, int maxConcurrentMoves) {
+        throw new UnsupportedOperationException("startRebalance");
+    }
+
+    /**
+     * Drops the moves of a rebalance that have not begun.
+     */
+    default void cancelRebalance() {
+        throw new UnsupportedOperationException("cancelRebalance");
+    }
+
+    /**
+     * Returns how many partition moves are queued and in progress. Needs feature level 3.
+     */
+    default MoveProgress moveProgress() {
+        throw new UnsupportedOperationException("moveProgress");
+    }
+
+    /**
      * Creates a user. A cluster holds at most 10,000 users with 1,000 grants each.
      *
      * @param user the name and initial permissions

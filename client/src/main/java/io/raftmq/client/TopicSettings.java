@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A topic's settings. Null selects the cluster's default when creating a topic, and leaves the setting unchanged when
  * altering one.
  *
- * @param replicationFactor the number of replicas, which can be set only at creation; default 3, or the number of nodes
- *     if that is smaller
+ * @param replicationFactor the number of replicas; default 3, or the number of nodes if that is smaller. Ignored when
+ *     altering: use {@link Admin#setReplicationFactor}
  * @param retention how long messages are kept, or negative for no limit; default 3 days
  * @param retentionBytes how many bytes are kept per partition; default -1, for no limit
  * @param flush when a message is acknowledged; default SYNC

@@ -19,6 +19,7 @@ public final class Observation {
             ApiKey.LIST_CLIENTS,
             ApiKey.LIST_PRODUCERS,
             ApiKey.LIST_QUOTAS,
+            ApiKey.PLAN_REBALANCE,
             ApiKey.LIST_TIMERS,
             ApiKey.LIST_TRANSACTIONS,
             ApiKey.NODE_STATS);

@@ -11,6 +11,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
+import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
@@ -26,6 +27,7 @@ import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
+import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
@@ -60,6 +62,8 @@ final class AuditedApis {
         HEADERS.put(ApiKey.CANCEL_TIMER, CancelTimerRequest.parser());
         HEADERS.put(ApiKey.END_TRANSACTION, EndTransactionRequest.parser());
         HEADERS.put(ApiKey.MOVE_PARTITION, MovePartitionRequest.parser());
+        HEADERS.put(ApiKey.REBALANCE, RebalanceRequest.parser());
+        HEADERS.put(ApiKey.ALTER_CONFIG, AlterConfigRequest.parser());
         HEADERS.put(ApiKey.TRANSFER_LEADER, TransferLeaderRequest.parser());
         HEADERS.put(ApiKey.PREFER_LEADER, PreferLeaderRequest.parser());
         HEADERS.put(ApiKey.DRAIN_NODE, DrainNodeRequest.parser());
@@ -98,6 +102,8 @@ final class AuditedApis {
             return "user " + user.getName();
         } else if (header instanceof AlterQuotaRequest quota) {
             return "quota " + quota.getQuota().getName();
+        } else if (header instanceof AlterConfigRequest config && config.getNodeId() == 0) {
+            return "cluster";
         }
         List<String> parts = new ArrayList<>();
         for (FieldDescriptor field : header.getDescriptorForType().getFields()) {
@@ -129,6 +135,8 @@ final class AuditedApis {
             user.clearVerifier().clearSigningSecret().clearSealedSecret().clearReplacesSealedSecret();
         } else if (shown instanceof CreateTopicRequest.Builder topic) {
             topic.clearCreation();
+        } else if (shown instanceof RebalanceRequest.Builder rebalance) {
+            return "moves: " + rebalance.getMovesCount() + " max_concurrent: " + rebalance.getMaxConcurrent();
         }
         return TextFormat.printer()
                         .emittingSingleLine(true)

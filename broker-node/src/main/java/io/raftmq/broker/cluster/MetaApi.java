@@ -5,6 +5,8 @@ import com.google.protobuf.Parser;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.AlterClusterResponse;
+import io.raftmq.client.wire.proto.AlterConfigRequest;
+import io.raftmq.client.wire.proto.AlterConfigResponse;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
@@ -37,8 +39,12 @@ import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.MovePartitionResponse;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
 import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
+import io.raftmq.client.wire.proto.PlanRebalanceRequest;
+import io.raftmq.client.wire.proto.PlanRebalanceResponse;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
 import io.raftmq.client.wire.proto.PreferLeaderResponse;
+import io.raftmq.client.wire.proto.RebalanceRequest;
+import io.raftmq.client.wire.proto.RebalanceResponse;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
@@ -74,6 +80,9 @@ public record MetaApi<Q extends Message, A extends Message>(ApiKey key, Parser<Q
     public static final MetaApi<PreferLeaderRequest, PreferLeaderResponse> PREFER_LEADER =
             new MetaApi<>(ApiKey.PREFER_LEADER, PreferLeaderRequest.parser(), PreferLeaderResponse.parser());
 
+    public static final MetaApi<AlterConfigRequest, AlterConfigResponse> ALTER_CONFIG =
+            new MetaApi<>(ApiKey.ALTER_CONFIG, AlterConfigRequest.parser(), AlterConfigResponse.parser());
+
     /** All of them. */
     public static final List<MetaApi<?, ?>> ALL = List.of(
             REGISTER_NODE,
@@ -95,6 +104,9 @@ public record MetaApi<Q extends Message, A extends Message>(ApiKey key, Parser<Q
             new MetaApi<>(ApiKey.DELETE_GROUP, DeleteGroupRequest.parser(), DeleteGroupResponse.parser()),
             new MetaApi<>(ApiKey.MOVE_PARTITION, MovePartitionRequest.parser(), MovePartitionResponse.parser()),
             PREFER_LEADER,
+            ALTER_CONFIG,
+            new MetaApi<>(ApiKey.PLAN_REBALANCE, PlanRebalanceRequest.parser(), PlanRebalanceResponse.parser()),
+            new MetaApi<>(ApiKey.REBALANCE, RebalanceRequest.parser(), RebalanceResponse.parser()),
             new MetaApi<>(ApiKey.COPY_GROUP, CopyGroupRequest.parser(), CopyGroupResponse.parser()),
             new MetaApi<>(ApiKey.DRAIN_NODE, DrainNodeRequest.parser(), DrainNodeResponse.parser()),
             new MetaApi<>(ApiKey.REMOVE_NODE, RemoveNodeRequest.parser(), RemoveNodeResponse.parser()),

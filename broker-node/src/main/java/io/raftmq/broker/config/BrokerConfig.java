@@ -37,7 +37,8 @@ public record BrokerConfig(
         Optional<Path> logFile,
         RocketMq rocketMq,
         Http http,
-        Addresses addresses) {
+        Addresses addresses,
+        StartupValues startupValues) {
 
     public BrokerConfig {
         initialNodes = List.copyOf(initialNodes);
@@ -91,7 +92,8 @@ public record BrokerConfig(
                 logFile,
                 RocketMqSettings.read(new SettingValues(Map.of(), Map.of())),
                 HttpSettings.read(new SettingValues(Map.of(), Map.of())),
-                Addresses.NONE);
+                Addresses.NONE,
+                new StartupValues(null));
     }
 
     /**
@@ -367,7 +369,8 @@ public record BrokerConfig(
                 logFile.toString().isEmpty() ? Optional.empty() : Optional.of(logFile),
                 RocketMqSettings.read(values),
                 HttpSettings.read(values),
-                ListenerSettings.read(values, listenHost, advertised.isEmpty() ? listenHost : advertised));
+                ListenerSettings.read(values, listenHost, advertised.isEmpty() ? listenHost : advertised),
+                new StartupValues(values));
     }
 
     /** What one value alone cannot show. */

@@ -1,6 +1,7 @@
 package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,6 +76,11 @@ public record LoadedConfig(
             values.problem(Setting.LOG_FILE_MAX_SIZE, "must be at least 1KiB, or none to turn rotation off");
         }
         int logFilesKept = values.integer(Setting.LOG_FILE_KEEP);
+        values.flag(Setting.CONFIG_OVERRIDES);
+        if (values.origin(Setting.LOG_LEVEL.key())
+                != ConfigOrigin.ORIGIN_ENVIRONMENT) { // the variable has always taken any text
+            values.oneOf(Setting.LOG_LEVEL, LiveKeys.LEVELS);
+        }
         List<String> problems = new ArrayList<>(fileProblems);
         problems.addAll(values.problems());
         if (!problems.isEmpty()) {

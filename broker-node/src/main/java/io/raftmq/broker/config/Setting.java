@@ -513,6 +513,16 @@ public enum Setting {
             0,
             600_000,
             "How long a stopping node waits for leadership of its partitions to be transferred."),
+    CONFIG_OVERRIDES(
+            "config.overrides",
+            ValueKind.BOOLEAN,
+            "true",
+            "Whether this node applies the overrides made with raftmq config set. false is the way back from a harmful one."),
+    LOG_LEVEL(
+            "log.level",
+            ValueKind.TEXT,
+            "info",
+            "The level of loggers that have none of their own: off, error, warn, info, debug or trace."),
     LOG_FILE("log.file", ValueKind.PATH, "", "The node's log file. Empty: standard output."),
     LOG_FILE_MAX_SIZE(
             "log.file.max-size",

@@ -15,6 +15,7 @@ public final class SettingTable {
                 environment, under the name given here. Unknown keys are refused. `--check-config` prints `OK` or every
                 problem, and exits with status 0 or 1. After `OK` it prints warnings and every value in force.
                 [Files and values](../operations/files-and-values.md) describes the file's syntax, sizes and durations.
+                Settings marked **Live** can be [changed without a restart](../operations/settings.md).
 
                 | key | default | what it is | environment |
                 | --- | --- | --- | --- |
@@ -28,6 +29,7 @@ public final class SettingTable {
                     .append("` | ")
                     .append(fallback)
                     .append(" | ");
+            page.append(LiveKeys.isLive(setting.key()) ? "**Live.** " : "");
             page.append(setting.doc()).append(" *").append(setting.kind().description());
             String range = range(setting);
             page.append(range.isEmpty() ? "" : "; " + range).append("* | `");

@@ -1,5 +1,6 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.text.Booleans;
 import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
@@ -112,6 +113,15 @@ final class SettingValues {
                 .toList();
     }
 
+    ConfigOrigin origin(String key) {
+        if (environment.containsKey(Setting.environmentName(key))) {
+            return ConfigOrigin.ORIGIN_ENVIRONMENT;
+        } else if (sources.containsKey(key)) {
+            return ConfigOrigin.ORIGIN_FILE;
+        }
+        return file.containsKey(key) ? ConfigOrigin.ORIGIN_COMMAND_LINE : ConfigOrigin.ORIGIN_DEFAULT;
+    }
+
     private Stream<LoadedConfig.Value> given() {
         return texts.keySet().stream()
                 .filter(setting -> !text(setting).isEmpty()
@@ -149,7 +159,7 @@ final class SettingValues {
                 : text;
     }
 
-    private static long parse(Setting setting, String text) {
+    static long parse(Setting setting, String text) {
         return setting.kind().number(setting.key().endsWith(".percent") ? text.replaceFirst(" ?%$", "") : text);
     }
 

@@ -33,6 +33,8 @@ public final class DiskWatch {
     private final Supplier<StoreStats> store;
     private final LongSupplier inFlightBytes;
     private final AtomicLong room = new AtomicLong();
+    private volatile int trimPercent;
+    private volatile int refusePercent;
     private volatile int usedPercent;
     private volatile boolean outOfRoom;
     private volatile long bytesToFree;
@@ -56,6 +58,14 @@ public final class DiskWatch {
         this.settings = settings;
         this.store = store;
         this.inFlightBytes = inFlightBytes;
+        trimPercent = settings.trimPercent();
+        refusePercent = settings.refusePercent();
+    }
+
+    /** Changes the percentages at which messages are deleted early and sends are refused. */
+    public void thresholds(int trim, int refuse) {
+        trimPercent = trim;
+        refusePercent = refuse;
     }
 
     /** Measures anew. Touches the file system. */
@@ -102,7 +112,7 @@ public final class DiskWatch {
 
     /** Whether sends are refused, whatever their size. */
     public boolean refusesSends() {
-        return outOfRoom || usedPercent >= settings.refusePercent();
+        return outOfRoom || usedPercent >= refusePercent;
     }
 
     /** Lets a send of so many bytes in, if there is room for it. */
@@ -125,7 +135,7 @@ public final class DiskWatch {
 
     private long excess(long used, long total) {
         // From above: at 100 % not even the last odd bytes are too many.
-        return Math.max(0, used - (total - total / 100 * (100 - settings.trimPercent())));
+        return Math.max(0, used - (total - total / 100 * (100 - trimPercent)));
     }
 
     /** Bytes that the log will give back without any message being let go of. */

@@ -11,8 +11,8 @@ final class ConnectionLimits {
     /** This part of them is kept for the cluster's nodes, which clients must not shut out. */
     private static final int PART_FOR_NODES = 16;
 
-    private final int most;
-    private final int mostPerAddress;
+    private int most;
+    private int mostPerAddress;
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Map<InetAddress, Integer> byNetwork = new HashMap<>();
     private int open;
@@ -20,6 +20,11 @@ final class ConnectionLimits {
     ConnectionLimits(int most, int mostPerAddress) {
         this.most = most;
         this.mostPerAddress = mostPerAddress;
+    }
+
+    synchronized void change(int newMost, int newMostPerAddress) {
+        most = newMost;
+        mostPerAddress = newMostPerAddress;
     }
 
     /** Counts a connection in, if there is room for it; else says which bound is reached. */

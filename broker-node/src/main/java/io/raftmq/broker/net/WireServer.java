@@ -134,6 +134,11 @@ public final class WireServer implements AutoCloseable {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
+    /** Changes the limits for new connections; open ones stay. */
+    public void limitConnections(int total, int perAddress) {
+        limits.change(total, perAddress);
+    }
+
     /** Connections open now. */
     public int openConnections() {
         return limits.open();

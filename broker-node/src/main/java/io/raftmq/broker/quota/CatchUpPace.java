@@ -33,7 +33,7 @@ public final class CatchUpPace {
     /** By how much the pace changes at each look for each percent that the processors are off the mark, in percent. */
     private static final double GAIN = 1.5;
 
-    private final double busyEnough;
+    private volatile double busyEnough;
     private final DoubleSupplier processorLoad;
     private final LongSupplier monotonicNanos;
     private final AtomicLong lookedNanos;
@@ -52,6 +52,11 @@ public final class CatchUpPace {
         long now = monotonicNanos.getAsLong();
         this.lookedNanos = new AtomicLong(now - FORGET_NANOS - 1);
         this.sentNanos = now - SENDING_NANOS;
+    }
+
+    /** Changes the limit given to the constructor. */
+    public void limit(int maxPercent) {
+        busyEnough = maxPercent / 100.0;
     }
 
     /** Somebody sends. */

@@ -14,6 +14,7 @@ import io.raftmq.client.wire.proto.RaftmqAccess;
 import io.raftmq.client.wire.proto.RaftmqAudit;
 import io.raftmq.client.wire.proto.RaftmqBatch;
 import io.raftmq.client.wire.proto.RaftmqClaims;
+import io.raftmq.client.wire.proto.RaftmqConfig;
 import io.raftmq.client.wire.proto.RaftmqDeadletter;
 import io.raftmq.client.wire.proto.RaftmqFilter;
 import io.raftmq.client.wire.proto.RaftmqForward;
@@ -53,6 +54,7 @@ final class ProtobufSamples {
                         RaftmqAccess.getDescriptor(),
                         RaftmqBatch.getDescriptor(),
                         RaftmqClaims.getDescriptor(),
+                        RaftmqConfig.getDescriptor(),
                         RaftmqDeadletter.getDescriptor(),
                         RaftmqFilter.getDescriptor(),
                         RaftmqHeld.getDescriptor(),

@@ -15,12 +15,16 @@ import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.MoveProgress;
+import io.raftmq.client.NodeSettings;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.Quota;
+import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.ScrubStatus;
+import io.raftmq.client.SettingsChange;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
@@ -55,6 +59,8 @@ public final class ClusterAdmin implements Admin {
     private final NodeCalls nodes;
     private final VersionCalls versions;
     private final ScrubCalls scrubs;
+    private final ConfigCalls configs;
+    private final MoveCalls moves;
     private final GroupCalls groups;
     private final OffsetResets resets;
     private final GroupCopies copies;
@@ -72,6 +78,8 @@ public final class ClusterAdmin implements Admin {
         this.nodes = new NodeCalls(metadata);
         this.versions = new VersionCalls(cluster, metadata);
         this.scrubs = new ScrubCalls(metadata);
+        this.configs = new ConfigCalls(metadata);
+        this.moves = new MoveCalls(metadata);
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
         this.resets = new OffsetResets(topics, groups, leaders, patience);
         this.copies = new GroupCopies(groups, topics, metadata, leaders, patience);
@@ -101,6 +109,41 @@ public final class ClusterAdmin implements Admin {
     @Override
     public TopicDescription alterTopic(String name, int partitions, TopicSettings change) {
         return topics.alter(name, partitions, change);
+    }
+
+    @Override
+    public NodeSettings nodeSettings(int nodeId) {
+        return configs.describe(nodeId);
+    }
+
+    @Override
+    public List<Integer> alterSettings(SettingsChange change) {
+        return configs.alter(change);
+    }
+
+    @Override
+    public TopicDescription setReplicationFactor(String topic, int replicas) {
+        return moves.setReplicationFactor(topic, replicas);
+    }
+
+    @Override
+    public RebalancePlan planRebalance() {
+        return moves.plan();
+    }
+
+    @Override
+    public void startRebalance(RebalancePlan plan, int maxConcurrentMoves) {
+        moves.queue(plan.moves(), maxConcurrentMoves);
+    }
+
+    @Override
+    public void cancelRebalance() {
+        moves.queue(List.of(), 1);
+    }
+
+    @Override
+    public MoveProgress moveProgress() {
+        return moves.progress();
     }
 
     @Override

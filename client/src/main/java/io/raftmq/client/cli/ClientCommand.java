@@ -54,7 +54,7 @@ final class ClientCommand {
     }
 
     /** Without a metadata leader it is not known which nodes are alive. */
-    private static List<Integer> live(ClusterDescription cluster) {
+    static List<Integer> live(ClusterDescription cluster) {
         return cluster.nodes().stream()
                 .filter(node -> node.alive() || cluster.metaLeader() < 0)
                 .map(ClusterDescription.Node::id)

@@ -4,11 +4,13 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicDescription;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The cluster as a whole. */
@@ -69,6 +71,15 @@ final class ClusterCommand {
             root.print(Descriptions.settings(now));
         }
         return ExitCodes.OK;
+    }
+
+    @Command(
+            description = {
+                "Spreads replicas and leaders evenly over the nodes and racks, as after adding a node.",
+                "Prints the plan and waits for its moves, which continue if the command is interrupted."
+            })
+    int rebalance(@Mixin RebalanceRun run) throws IOException, InterruptedException {
+        return run.run(root);
     }
 
     @Command(

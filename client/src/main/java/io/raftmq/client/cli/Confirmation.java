@@ -16,6 +16,10 @@ final class Confirmation {
 
     /** @throws CancellationException unless the answer is yes */
     void ask(RootCommand root, String question) throws IOException {
+        ask(root, question, "nothing was deleted");
+    }
+
+    void ask(RootCommand root, String question, String otherwise) throws IOException {
         if (yes
                 || !root.terminal().in()
                 || !root.terminal().out()
@@ -26,7 +30,7 @@ final class Confirmation {
         root.progress().flush();
         byte[] answer = new LineReader(root.in(), 4_096).next();
         if (answer == null || !new String(answer, UTF_8).strip().matches("(?i)y|yes")) {
-            throw new CancellationException("cancelled; nothing was deleted");
+            throw new CancellationException("cancelled; " + otherwise);
         }
     }
 }

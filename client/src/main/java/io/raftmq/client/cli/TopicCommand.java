@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.RaftMqClient;
@@ -117,8 +118,19 @@ final class TopicCommand {
                             defaultValue = "0",
                             description = "New partition count; can only increase")
                     int partitions,
-            @ArgGroup(validate = false) @Nullable Settings settings) {
+            @Option(
+                            names = "--replicas",
+                            paramLabel = "N",
+                            description = "New replication factor; the partitions follow in the background")
+                    @Nullable
+                    Integer replicas,
+            @ArgGroup(validate = false) @Nullable Settings settings,
+            @Mixin Confirmation confirmation)
+            throws IOException {
         try (RaftMqClient client = root.connect()) {
+            if (replicas != null) {
+                resize(client.admin(), name, replicas, confirmation);
+            }
             root.print(Descriptions.topic(client.admin().alterTopic(name, partitions, settings(settings))));
             Duration retention = settings(settings).retention();
             if (retention != null && !retention.isNegative() && retention.toHours() == 0) {
@@ -139,6 +151,20 @@ final class TopicCommand {
             root.print(Shown.of("deleted " + name, Json.map("deleted", name)));
         }
         return ExitCodes.OK;
+    }
+
+    private void resize(Admin admin, String name, int replicas, Confirmation confirmation) throws IOException {
+        TopicDescription topic = admin.describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
+        int erased = topic.partitions().stream()
+                .mapToInt(partition -> Math.max(0, partition.replicas().size() - replicas))
+                .sum();
+        if (erased > 0 && replicas > 0) {
+            root.warn("this erases " + erased + " replicas of topic " + name + "; with " + replicas
+                    + " replicas, a partition stays available while at most " + (replicas - 1) / 2
+                    + " of its nodes are down");
+            confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
+        }
+        admin.setReplicationFactor(name, replicas);
     }
 
     private static TopicSettings settings(@Nullable Settings given) {

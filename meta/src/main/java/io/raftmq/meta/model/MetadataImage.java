@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
  * @param groupSettings settings of those groups for which any were set, by name
  * @param quotas by {@link Quota#key}
  * @param users by name; the same object until one of them changes
+ * @param overrides of node settings, by {@link SettingOverride#id}
+ * @param queuedMoves by partition
  */
 public record MetadataImage(
         Cluster cluster,
@@ -36,7 +38,37 @@ public record MetadataImage(
         PersistentMap<String, Assignment> assignments,
         PersistentMap<String, GroupSettings> groupSettings,
         PersistentMap<String, Quota> quotas,
-        PersistentMap<String, User> users) {
+        PersistentMap<String, User> users,
+        PersistentMap<String, SettingOverride> overrides,
+        PersistentMap<GroupId, QueuedMove> queuedMoves) {
+    /** Without overrides and queued moves. */
+    public MetadataImage(
+            Cluster cluster,
+            PersistentMap<Integer, Node> nodes,
+            PersistentMap<String, Integer> incarnations,
+            PersistentMap<Long, Topic> topics,
+            PersistentMap<String, Long> topicUids,
+            PersistentMap<GroupId, Partition> partitions,
+            PersistentMap<String, ConsumerGroup> groups,
+            PersistentMap<String, Assignment> assignments,
+            PersistentMap<String, GroupSettings> groupSettings,
+            PersistentMap<String, Quota> quotas,
+            PersistentMap<String, User> users) {
+        this(
+                cluster,
+                nodes,
+                incarnations,
+                topics,
+                topicUids,
+                partitions,
+                groups,
+                assignments,
+                groupSettings,
+                quotas,
+                users,
+                PersistentMap.empty(),
+                PersistentMap.empty());
+    }
 
     /** Before the first entry. */
     public static final MetadataImage EMPTY = new MetadataImage(

@@ -5,7 +5,7 @@ import io.raftmq.client.wire.proto.FlushMode;
 /**
  * A topic's settings, complete and within bounds.
  *
- * @param replicationFactor replicas of each partition at its creation, 1 to 7
+ * @param replicationFactor replicas of each partition, 1 to 7
  * @param retentionMs milliseconds that a message is kept; -1 = without limit; default 3 days
  * @param retentionBytes bytes kept of each partition; -1 = without limit, the default
  * @param flush what an acknowledged send has reached; default SYNC

@@ -139,6 +139,42 @@ public final class Placer {
                 : Optional.of(take(partition, staying, candidates).replica());
     }
 
+    /** The partition's goal with living nodes added until it has {@code wanted} replicas; empty if there are too few. */
+    public Optional<List<Replica>> grow(Partition partition, int wanted) {
+        List<Replica> goal = new ArrayList<>(partition.goal());
+        while (goal.size() < wanted) {
+            Optional<Replica> next = oneMore(partition.withTargets(goal, partition.rebuilding()));
+            if (next.isEmpty()) {
+                return Optional.empty();
+            }
+            goal.add(next.get());
+            replicas.merge(next.get().node(), 1, Integer::sum);
+        }
+        return Optional.of(goal);
+    }
+
+    /**
+     * Chooses the replicas that stay when a partition shrinks: the leader's, which has every committed entry, then others in different
+     * racks.
+     *
+     * @param healthy the nodes to choose from, at least {@code wanted}
+     */
+    List<Replica> shrink(Partition partition, int wanted, List<Node> healthy) {
+        uncount(partition.replicas());
+        List<Node> kept = new ArrayList<>(
+                healthy.stream().filter(node -> node.id() == partition.leader()).toList());
+        while (kept.size() < wanted) {
+            kept.add(best(partition.id(), kept, healthy));
+        }
+        List<Replica> goal = kept.stream()
+                .map(Node::replica)
+                .sorted(Comparator.comparing(
+                        replica -> !replica.equals(partition.replicas().get(0))))
+                .toList();
+        count(goal);
+        return goal;
+    }
+
     private Node take(Partition partition, List<Node> staying, List<Node> candidates) {
         Node next = best(partition.id(), staying, candidates);
         if (!partition.touches(next.id())) {

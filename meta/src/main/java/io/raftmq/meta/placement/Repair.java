@@ -182,14 +182,14 @@ public final class Repair {
     }
 
     /** The leader's node may be alive and lead no more: without a majority nobody does. */
-    private static boolean hasMajority(MetadataImage image, Partition partition) {
+    static boolean hasMajority(MetadataImage image, Partition partition) {
         long voting = partition.replicas().stream()
                 .filter(replica -> isAlive(image, replica.node()) && !isLost(image, replica))
                 .count();
         return voting > partition.replicas().size() / 2;
     }
 
-    private static boolean proceeds(MetadataImage image, Partition partition) {
+    static boolean proceeds(MetadataImage image, Partition partition) {
         return hasMajority(image, partition)
                 && isAlive(image, partition.leader())
                 && newcomers(partition).allMatch(replica -> isAlive(image, replica.node()));
@@ -229,7 +229,7 @@ public final class Repair {
         return image.node(node).map(Node::alive).orElse(false);
     }
 
-    private static boolean isLost(MetadataImage image, Replica replica) {
+    static boolean isLost(MetadataImage image, Replica replica) {
         return image.node(replica.node())
                 .map(node -> !node.peer().equals(replica.peer()))
                 .orElse(true);

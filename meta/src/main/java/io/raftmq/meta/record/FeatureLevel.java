@@ -41,6 +41,9 @@ public final class FeatureLevel {
     /** From here on a cluster can continue from an earlier point of its history, and skip the numbers given out since. */
     public static final int RECOVERY = 3;
 
+    /** From here on node settings can be overridden, and partition moves queued. */
+    public static final int LIVE_CHANGES = 3;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 3;
 

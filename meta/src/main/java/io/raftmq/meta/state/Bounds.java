@@ -65,6 +65,16 @@ final class Bounds {
         return name;
     }
 
+    /** Refuses what older nodes could not replay or carry on. */
+    static void level(String what, int needed, MetadataImage image) {
+        if (image.featureLevel() < needed) {
+            throw new MetaException(
+                    ErrorCode.FEATURE_LEVEL,
+                    what + " needs feature level " + needed + ", and the cluster has " + image.featureLevel()
+                            + ": upgrade all nodes, then run raftmq cluster alter --feature-level " + needed);
+        }
+    }
+
     /** A user's name. */
     static String user(String name) {
         if (!USER.matcher(name).matches()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
+import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
@@ -20,7 +21,9 @@ import io.raftmq.client.wire.proto.ListQuotasRequest;
 import io.raftmq.client.wire.proto.ListUsersRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
+import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
+import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
@@ -115,6 +118,19 @@ public final class Decider {
                 (request, image, m, now) -> groupSettings.alter(request, image));
         on(ApiKey.DELETE_GROUP, DeleteGroupRequest.class, groups::delete);
 
+        on(
+                ApiKey.ALTER_CONFIG,
+                AlterConfigRequest.class,
+                (request, image, m, now) -> OverrideRules.alter(request, image));
+        on(
+                ApiKey.PLAN_REBALANCE,
+                PlanRebalanceRequest.class,
+                (request, image, m, now) ->
+                        MoveQueueRules.plan(request, image, m.reports().at(now)));
+        on(
+                ApiKey.REBALANCE,
+                RebalanceRequest.class,
+                (request, image, m, now) -> MoveQueueRules.rebalance(request, image));
         QuotaRules quotas = new QuotaRules();
         on(ApiKey.ALTER_QUOTA, AlterQuotaRequest.class, (request, image, m, now) -> quotas.alter(request, image));
         on(ApiKey.LIST_QUOTAS, ListQuotasRequest.class, (request, image, m, now) -> quotas.list(image));

@@ -8,7 +8,9 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.PersistentMap;
+import io.raftmq.meta.model.QueuedMove;
 import io.raftmq.meta.model.Quota;
+import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
 import io.raftmq.store.GroupId;
@@ -30,6 +32,8 @@ final class ImageDraft {
     private final Table<String, GroupSettings> groupSettings;
     private final Table<String, Quota> quotas;
     private final Table<String, User> users;
+    private final Table<String, SettingOverride> overrides;
+    private final Table<GroupId, QueuedMove> queuedMoves;
 
     ImageDraft(MetadataImage image) {
         cluster = image.cluster();
@@ -43,6 +47,8 @@ final class ImageDraft {
         groupSettings = new Table<>(image.groupSettings());
         quotas = new Table<>(image.quotas());
         users = new Table<>(image.users());
+        overrides = new Table<>(image.overrides());
+        queuedMoves = new Table<>(image.queuedMoves());
     }
 
     MetadataImage image() {
@@ -57,7 +63,9 @@ final class ImageDraft {
                 assignments.map,
                 groupSettings.map,
                 quotas.map,
-                users.map);
+                users.map,
+                overrides.map,
+                queuedMoves.map);
     }
 
     Cluster cluster() {
@@ -100,6 +108,22 @@ final class ImageDraft {
         return users;
     }
 
+    Table<String, SettingOverride> overrides() {
+        return overrides;
+    }
+
+    Table<GroupId, QueuedMove> queuedMoves() {
+        return queuedMoves;
+    }
+
+    void removeNode(int id) {
+        nodes.remove(id);
+        overrides.map.values().stream()
+                .filter(override -> override.node() == id)
+                .toList()
+                .forEach(override -> overrides.remove(override.id()));
+    }
+
     /** Topics are changed only through the draft, which keeps their names in step. */
     Table<Long, Topic> topics() {
         return topics;
@@ -115,6 +139,9 @@ final class ImageDraft {
         topicUids = topicUids.without(topic.name());
         for (int number = 0; number < topic.partitions(); number++) {
             partitions.remove(topic.group(number));
+            if (queuedMoves.get(topic.group(number)) != null) {
+                queuedMoves.remove(topic.group(number));
+            }
         }
     }
 

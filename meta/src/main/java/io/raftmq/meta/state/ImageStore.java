@@ -4,12 +4,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.QueuedMove;
 import io.raftmq.meta.proto.AssignmentValue;
 import io.raftmq.meta.proto.ClusterValue;
 import io.raftmq.meta.proto.GroupSettingsValue;
 import io.raftmq.meta.proto.GroupValue;
 import io.raftmq.meta.proto.NodeValue;
+import io.raftmq.meta.proto.OverrideValue;
 import io.raftmq.meta.proto.PartitionValue;
+import io.raftmq.meta.proto.QueuedMoveValue;
 import io.raftmq.meta.proto.QuotaValue;
 import io.raftmq.meta.proto.TopicValue;
 import io.raftmq.meta.proto.UserValue;
@@ -18,6 +21,8 @@ import io.raftmq.meta.record.ClusterValues;
 import io.raftmq.meta.record.GroupSettingsValues;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.OverrideValues;
+import io.raftmq.meta.record.QueuedMoveValues;
 import io.raftmq.meta.record.QuotaValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.meta.record.UnreadableRecordException;
@@ -43,6 +48,8 @@ import java.util.function.Function;
  *   6 name                         a consumer group
  *   48 name                        an assigned group's partitions and their owners
  *   60 name                        a consumer group's settings
+ *   70 node id ":" key             an override of a node setting
+ *   71 topic uid (8), number (4)   a queued move
  *   75 kind ":" name               a quota
  *   80 name                        a user
  * </pre>
@@ -56,6 +63,8 @@ public final class ImageStore {
     private static final byte GROUP = 6;
     private static final byte ASSIGNMENT = 48;
     private static final byte GROUP_SETTINGS = 60;
+    private static final byte OVERRIDE = 70;
+    private static final byte QUEUED_MOVE = 71;
     private static final byte QUOTA = 75;
     private static final byte USER = 80;
 
@@ -105,6 +114,15 @@ public final class ImageStore {
                         .put(text(key), GroupSettingsValues.from(parse(GroupSettingsValue.parser(), value))));
         each(
                 state,
+                OVERRIDE,
+                (key, value) ->
+                        draft.overrides().put(text(key), OverrideValues.from(parse(OverrideValue.parser(), value))));
+        each(state, QUEUED_MOVE, (key, value) -> {
+            QueuedMove move = QueuedMoveValues.from(parse(QueuedMoveValue.parser(), value));
+            draft.queuedMoves().put(move.id(), move);
+        });
+        each(
+                state,
                 QUOTA,
                 (key, value) -> draft.quotas().put(text(key), QuotaValues.from(parse(QuotaValue.parser(), value))));
         each(
@@ -124,7 +142,9 @@ public final class ImageStore {
                 at -> textKey(INCARNATION, at),
                 next -> ByteBuffer.allocate(4).putInt(next).array());
         write(draft.topics(), writer, uid -> key(TOPIC, 8).putLong(uid).array(), value(TopicValues::of));
-        write(draft.partitions(), writer, ImageStore::partitionKey, value(TopicValues::of));
+        write(draft.partitions(), writer, id -> partitionKey(PARTITION, id), value(TopicValues::of));
+        write(draft.queuedMoves(), writer, id -> partitionKey(QUEUED_MOVE, id), value(QueuedMoveValues::of));
+        write(draft.overrides(), writer, id -> textKey(OVERRIDE, id), value(OverrideValues::of));
         write(draft.groups(), writer, name -> textKey(GROUP, name), value(GroupValues::of));
         write(draft.assignments(), writer, name -> textKey(ASSIGNMENT, name), value(AssignmentValues::of));
         write(draft.groupSettings(), writer, name -> textKey(GROUP_SETTINGS, name), value(GroupSettingsValues::of));
@@ -152,8 +172,8 @@ public final class ImageStore {
         return ByteBuffer.allocate(1 + length).put(kind);
     }
 
-    private static byte[] partitionKey(GroupId id) {
-        return key(PARTITION, 12).putLong(id.topicUid()).putInt(id.partition()).array();
+    private static byte[] partitionKey(byte kind, GroupId id) {
+        return key(kind, 12).putLong(id.topicUid()).putInt(id.partition()).array();
     }
 
     private static byte[] textKey(byte kind, String text) {

@@ -139,7 +139,7 @@ final class PartitionRules {
         return node.replica();
     }
 
-    private static MetaRecord.Builder targeted(GroupId id, List<Replica> targets, int rebuilding) {
+    static MetaRecord.Builder targeted(GroupId id, List<Replica> targets, int rebuilding) {
         return MetaRecord.newBuilder()
                 .setPartitionTargeted(PartitionTargeted.newBuilder()
                         .setUid(id.topicUid())

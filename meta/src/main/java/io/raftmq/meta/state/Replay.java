@@ -8,6 +8,7 @@ import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Quota;
+import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
 import io.raftmq.meta.proto.ClusterFormed;
@@ -15,6 +16,7 @@ import io.raftmq.meta.proto.FormedNode;
 import io.raftmq.meta.proto.GroupAssigned;
 import io.raftmq.meta.proto.MetaEntry;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.proto.MovesQueued;
 import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.QuotaDeleted;
 import io.raftmq.meta.proto.ReplicaList;
@@ -24,6 +26,8 @@ import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupSettingsValues;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.OverrideValues;
+import io.raftmq.meta.record.QueuedMoveValues;
 import io.raftmq.meta.record.QuotaValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.meta.record.UnreadableRecordException;
@@ -84,7 +88,7 @@ final class Replay {
                 int limit = record.getNodeLimitDeclared().getMaxReplicas();
                 changeNode(record.getNodeLimitDeclared().getId(), node -> node.withMaxReplicas(limit));
             }
-            case NODE_REMOVED -> draft.nodes().remove(record.getNodeRemoved().getId());
+            case NODE_REMOVED -> draft.removeNode(record.getNodeRemoved().getId());
             case TOPIC_CREATED ->
                 create(
                         TopicValues.from(record.getTopicCreated().getTopic()),
@@ -125,6 +129,8 @@ final class Replay {
             case PRODUCER_IDS_TAKEN ->
                 draft.cluster(cluster ->
                         cluster.withNextProducerId(record.getProducerIdsTaken().getNext()));
+            case OVERRIDE_CHANGED -> override(OverrideValues.from(record.getOverrideChanged()));
+            case MOVES_QUEUED -> queue(record.getMovesQueued());
             case QUOTA_CHANGED -> {
                 Quota quota = QuotaValues.from(record.getQuotaChanged());
                 draft.quotas().put(quota.key(), quota);
@@ -195,6 +201,23 @@ final class Replay {
                 report.getTerm(),
                 report.getVersion(),
                 report.getConfigurationIndex()));
+    }
+
+    private void override(SettingOverride override) {
+        if (override.value().isEmpty()) {
+            draft.overrides().remove(override.id());
+        } else {
+            draft.overrides().put(override.id(), override);
+        }
+    }
+
+    private void queue(MovesQueued change) {
+        change.getRemovedList()
+                .forEach(move ->
+                        draft.queuedMoves().remove(QueuedMoveValues.from(move).id()));
+        change.getAddedList().stream()
+                .map(QueuedMoveValues::from)
+                .forEach(move -> draft.queuedMoves().put(move.id(), move));
     }
 
     private void deleteGroup(String name) {

@@ -27,7 +27,7 @@ final class TopicLimits {
     /** The settings after a change; a field that is absent stays. */
     static TopicConfig changed(TopicConfig now, TopicSettingsChange change) {
         return checked(new TopicConfig(
-                now.replicationFactor(),
+                change.hasReplicationFactor() ? change.getReplicationFactor() : now.replicationFactor(),
                 change.hasRetentionMs() ? change.getRetentionMs() : now.retentionMs(),
                 change.hasRetentionBytes() ? change.getRetentionBytes() : now.retentionBytes(),
                 change.hasFlush() ? change.getFlush() : now.flush(),

@@ -76,10 +76,13 @@ final class TopicRules {
     Decision alter(AlterTopicRequest request, MetadataImage image, NodeReports reports) {
         Topic topic = present(image, request.getName());
         List<MetaRecord> records = new ArrayList<>();
-        if (request.getPartitions() != 0 && request.getPartitions() != topic.partitions()) {
-            records.add(grow(topic, request.getPartitions(), image, reports));
-        }
         TopicConfig config = TopicLimits.changed(topic.config(), request.getChange());
+        if (request.getChange().hasReplicationFactor()) {
+            records.addAll(MoveQueueRules.resize(topic, config.replicationFactor(), image, reports));
+        }
+        if (request.getPartitions() != 0 && request.getPartitions() != topic.partitions()) {
+            records.add(grow(topic.withConfig(config), request.getPartitions(), image, reports));
+        }
         if (!config.equals(topic.config())) {
             records.add(MetaRecord.newBuilder()
                     .setTopicConfigured(

@@ -48,6 +48,9 @@ public final class Upkeep {
         records.addAll(PartitionRules.repairs(image, reports, REPAIRS_AT_A_TIME, DRAINS_AT_A_TIME));
         records.addAll(AssignmentRules.due(image, memory, now));
         records.addAll(PartitionRules.rebuilds(image, reports, REBUILDS_AT_A_TIME));
+        if (!image.queuedMoves().isEmpty()) { // repairs and rebuilds go first
+            records.addAll(MoveQueueRules.due(Changes.preview(image, records), reports));
+        }
         if (!membership.voters().isEmpty() && !membership.equals(image.cluster().metaGroup())) {
             records.add(MetaRecord.newBuilder()
                     .setMetaGroupChanged(ClusterValues.of(membership))

@@ -198,6 +198,10 @@ public final class GroupHost implements AutoCloseable {
         return resources.commitLog().directReads();
     }
 
+    void copyRate(long bytesPerSecond) {
+        resources.transport().copyRate(bytesPerSecond);
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#scrubber}. */
     public Scrubber scrubber() {
         return scrubber;

@@ -141,6 +141,14 @@ public final class RaftStore implements AutoCloseable {
         return host.scrubber();
     }
 
+    /** Changes the rate limit for filling new replicas, also for copies in progress; 0 for none. */
+    public void copyRate(long bytesPerSecond) {
+        if (bytesPerSecond < 0) {
+            throw new IllegalArgumentException("the copy rate must not be negative: " + bytesPerSecond);
+        }
+        host.copyRate(bytesPerSecond);
+    }
+
     public StoreStats stats() {
         return host.stats();
     }

@@ -35,6 +35,7 @@ public final class Scrubber {
     private @Nullable ScrubPass current;
     private @Nullable ScrubPass lastRequested;
     private long passes;
+    private long scheduledRate;
     private long lastAttemptNanos = System.nanoTime();
     private boolean closed;
 
@@ -53,9 +54,19 @@ public final class Scrubber {
     /** From now on a pass begins {@code interval} after the last one ended. To be called once at most. */
     public synchronized void schedule(Duration interval, long bytesPerSecond) {
         requirePositive(bytesPerSecond);
+        scheduledRate = bytesPerSecond;
         thread.execute(() -> save(progress));
         var unused = thread.scheduleWithFixedDelay(
-                () -> beginIfDue(interval, bytesPerSecond), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                () -> beginIfDue(interval), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Changes the rate of scheduled passes, including one that is running. */
+    public synchronized void scheduledRate(long bytesPerSecond) {
+        requirePositive(bytesPerSecond);
+        scheduledRate = bytesPerSecond;
+        if (current != null && !current.isRequested()) {
+            current.rate(bytesPerSecond);
+        }
     }
 
     /**
@@ -115,13 +126,13 @@ public final class Scrubber {
         }
     }
 
-    private synchronized void beginIfDue(Duration interval, long bytesPerSecond) {
+    private synchronized void beginIfDue(Duration interval) {
         ScrubProgress last = progress;
         long age = System.currentTimeMillis() - last.sinceMillis();
         boolean due = !last.everCompleted() || last.resumeAt() > 0 || age < 0 || age >= interval.toMillis();
         long quiet = Math.min(QUIET_TIME.toNanos(), interval.toNanos());
         if (due && current == null && !closed && System.nanoTime() - lastAttemptNanos >= quiet) {
-            begin(false, bytesPerSecond, last.resumeAt());
+            begin(false, scheduledRate, last.resumeAt());
         }
     }
 

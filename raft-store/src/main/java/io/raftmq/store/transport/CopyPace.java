@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /** The rate limit that all copies to or from new replicas share on one node. Thread-safe. */
 final class CopyPace {
-    private final long bytesPerSecond;
+    private long bytesPerSecond;
     private final LongSupplier nanos;
     private long paidAtNanos;
 
@@ -14,6 +14,14 @@ final class CopyPace {
         this.bytesPerSecond = bytesPerSecond;
         this.nanos = nanos;
         this.paidAtNanos = nanos.getAsLong();
+    }
+
+    /** Changes the limit; what was copied at the old one is forgiven. */
+    synchronized void rate(long newBytesPerSecond) {
+        if (newBytesPerSecond != bytesPerSecond) {
+            bytesPerSecond = newBytesPerSecond;
+            paidAtNanos = nanos.getAsLong();
+        }
     }
 
     /** Counts bytes that were copied; returns how long the copy must pause, in milliseconds. Idle time earns no credit. */

@@ -137,6 +137,11 @@ public final class RaftTransport implements AutoCloseable {
         elections.onBlackout(millis);
     }
 
+    /** Changes the rate limit for filling new replicas; 0 for none. */
+    public void copyRate(long bytesPerSecond) {
+        copyPace.rate(bytesPerSecond);
+    }
+
     CopyPace copyPace() {
         return copyPace;
     }

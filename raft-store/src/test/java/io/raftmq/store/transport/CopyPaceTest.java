@@ -23,4 +23,12 @@ class CopyPaceTest {
     void zeroIsNoLimit() {
         assertThat(new CopyPace(0, () -> nanos).charge(Integer.MAX_VALUE)).isZero();
     }
+
+    @Test
+    void aNewRateAppliesAtOnce() {
+        CopyPace pace = new CopyPace(1_000, () -> nanos);
+        assertThat(pace.charge(1_000_000)).isEqualTo(1_000_000);
+        pace.rate(1_000_000);
+        assertThat(pace.charge(1_000_000)).isEqualTo(1_000);
+    }
 }

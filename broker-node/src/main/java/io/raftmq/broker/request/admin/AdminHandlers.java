@@ -15,7 +15,12 @@ public final class AdminHandlers {
     public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, PartitionServices shared) {
         PartitionLookup lookup = shared.lookup();
         BrokerCounters counters = node.counters();
-        table.put(ApiKey.SCRUB, new ScrubHandler(node.config(), node.scrubber(), node.meta()::image, node.links()));
+        DescribeConfigHandler describeConfig = new DescribeConfigHandler(node);
+        table.put(ApiKey.DESCRIBE_CONFIG, describeConfig);
+        table.put(ApiKey.ALTER_CONFIG, new AlterConfigHandler(node, describeConfig));
+        table.put(
+                ApiKey.SCRUB,
+                new ScrubHandler(node.config(), node.settings(), node.scrubber(), node.meta()::image, node.links()));
         table.put(ApiKey.DESCRIBE_PARTITION, new DescribePartitionHandler(lookup));
         table.put(ApiKey.DELETE_OFFSETS, new DeleteOffsetsHandler(lookup, node.meta()::image));
         table.put(ApiKey.FIND_MESSAGES, new FindMessagesHandler(lookup));

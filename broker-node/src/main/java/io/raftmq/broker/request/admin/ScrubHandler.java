@@ -2,6 +2,8 @@ package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
@@ -18,11 +20,18 @@ import java.util.function.Supplier;
 /** SCRUB: starts or reports a pass over this node's files; a request for another node is passed on to it. */
 final class ScrubHandler implements ApiHandler {
     private final BrokerConfig config;
+    private final LiveSettings settings;
     private final Scrubber scrubber;
     private final NodeRelay relay;
 
-    ScrubHandler(BrokerConfig config, Scrubber scrubber, Supplier<MetadataImage> image, PeerLinks links) {
+    ScrubHandler(
+            BrokerConfig config,
+            LiveSettings settings,
+            Scrubber scrubber,
+            Supplier<MetadataImage> image,
+            PeerLinks links) {
         this.config = config;
+        this.settings = settings;
         this.scrubber = scrubber;
         this.relay = new NodeRelay(config, image, links);
     }
@@ -40,7 +49,7 @@ final class ScrubHandler implements ApiHandler {
             return;
         }
         Optional<ScrubReport> report = request.getStart()
-                ? Optional.of(scrubber.request(rate == 0 ? config.storage().scrubRate() : rate))
+                ? Optional.of(scrubber.request(rate == 0 ? settings.current().number(Setting.SCRUB_RATE) : rate))
                 : scrubber.lastRequested();
         call.answer(report.map(ScrubHandler::response).orElse(ScrubResponse.getDefaultInstance()));
     }

@@ -3,6 +3,7 @@ package io.raftmq.broker.request.common;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -11,6 +12,7 @@ import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.raft.Scrubber;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,6 +22,7 @@ import java.util.function.LongSupplier;
  */
 public record NodeServices(
         BrokerConfig config,
+        LiveSettings settings,
         MetadataService meta,
         MetadataForwarder metaForwarder,
         ImageWaits images,
@@ -30,4 +33,6 @@ public record NodeServices(
         BrokerCounters counters,
         Quotas quotas,
         IntPredicate diskAdmits,
+        IntSupplier diskUsedPercent,
+        IntSupplier openConnections,
         LongSupplier monotonicNanos) {}

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.common;
 
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.quota.CatchUpPace;
 import io.raftmq.broker.quota.LeaderShares;
 import io.raftmq.broker.quota.ProcessorLoad;
@@ -14,6 +15,7 @@ public record PartitionServices(
         CompiledFilters filters = new CompiledFilters();
         CatchUpPace pace = new CatchUpPace(
                 node.config().limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), node.monotonicNanos());
+        node.settings().onChange(now -> pace.limit(now.integer(Setting.CATCH_UP_CPU_PERCENT)));
         return new PartitionServices(
                 new PartitionLookup(node.partitions(), node.quarantine(), image),
                 filters,

@@ -1,0 +1,99 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.ValueException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+
+/** The settings that can be overridden while a node runs, and their valid values. Never add a path, a key or an access setting. */
+public final class LiveKeys {
+    static final List<String> LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
+
+    /** Followed by the name of a logger. */
+    static final String LOGGER = "log.level.";
+
+    static final Map<Setting, ToLongFunction<BrokerConfig>> NUMBERS = new EnumMap<>(Map.of(
+            Setting.DISK_TRIM_PERCENT, config -> config.storage().trimPercent(),
+            Setting.DISK_REFUSE_PERCENT, config -> config.storage().refusePercent(),
+            Setting.NET_MAX_CONNECTIONS, config -> config.net().maxConnections(),
+            Setting.NET_MAX_CONNECTIONS_PER_ADDRESS, config -> config.net().maxConnectionsPerAddress(),
+            Setting.CATCH_UP_CPU_PERCENT, config -> config.limits().catchUpCpuPercent(),
+            Setting.PARTITION_COPY_RATE, config -> config.limits().copyBytesPerSecond(),
+            Setting.SCRUB_RATE, config -> config.storage().scrubRate()));
+
+    private static final Pattern LOGGER_KEY = Pattern.compile("log\\.level\\.(?!(?i:root)$)[\\w$][\\w$.]{0,199}");
+    private static final int MAX_CHARS = 255;
+    private static final int MIN_CONNECTIONS = 64;
+
+    /** A pause that a copy has begun is not cut short, and at a lower rate it could last for hours. */
+    private static final int MIN_COPY_RATE = 1 << 20;
+
+    private LiveKeys() {}
+
+    static boolean isLive(String key) {
+        return isLogLevel(key) || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
+    }
+
+    static boolean isLogLevel(String key) {
+        return key.equals(Setting.LOG_LEVEL.key()) || LOGGER_KEY.matcher(key).matches();
+    }
+
+    /** @throws ConfigException if the setting does not exist or is not live */
+    public static void checkKey(String key) throws ConfigException {
+        if (key.length() > MAX_CHARS) {
+            throw refusal("a key", "has at most " + MAX_CHARS + " characters");
+        } else if (isLive(key)) {
+            return;
+        } else if (key.startsWith(LOGGER)) {
+            throw refusal(
+                    key, "name a Java package or class after " + LOGGER + ", or use log.level for the root logger");
+        } else if (Setting.of(key).or(() -> ListenerSettings.settingOf(key)).isPresent()) {
+            throw refusal(key, "cannot be changed while a node runs; change the node's configuration and restart it");
+        }
+        throw refusal(key, UnknownKeys.explain(key));
+    }
+
+    /**
+     * Returns the value of an override in its standard spelling.
+     *
+     * @throws ConfigException if the key or the value is not valid
+     */
+    public static String standard(String key, String text) throws ConfigException {
+        checkKey(key);
+        if (text.length() > MAX_CHARS) {
+            throw refusal(key, "a value has at most " + MAX_CHARS + " characters");
+        }
+        if (isLogLevel(key)) {
+            String level = text.strip().toLowerCase(Locale.ROOT);
+            if (!LEVELS.contains(level)) {
+                throw refusal(key, "'" + text + "' is not one of " + String.join(", ", LEVELS));
+            }
+            return level;
+        }
+        Setting setting = Setting.of(key).orElseThrow();
+        long number;
+        try {
+            number = SettingValues.parse(setting, text.strip());
+        } catch (ValueException e) {
+            throw refusal(key, String.valueOf(e.getMessage()));
+        }
+        boolean connections =
+                setting == Setting.NET_MAX_CONNECTIONS || setting == Setting.NET_MAX_CONNECTIONS_PER_ADDRESS;
+        if (number < setting.min() || number > setting.max()) {
+            throw refusal(key, "'" + text + "' is out of range, " + SettingTable.range(setting));
+        } else if (connections && number < MIN_CONNECTIONS) {
+            throw refusal(key, "a limit below " + MIN_CONNECTIONS + " could lock out administrators and other nodes");
+        } else if (setting == Setting.PARTITION_COPY_RATE && number > 0 && number < MIN_COPY_RATE) {
+            throw refusal(key, "must be at least 1MiB, or 0 for no limit");
+        }
+        return setting.kind().text(number);
+    }
+
+    private static ConfigException refusal(String key, String why) {
+        return new ConfigException(List.of(Printable.line(key + ": " + why)));
+    }
+}

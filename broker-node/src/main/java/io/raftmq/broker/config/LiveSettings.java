@@ -1,0 +1,91 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.client.wire.proto.ConfigOverride;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The settings in force on a running node; tells the node's parts when overrides change them. Thread-safe. */
+public final class LiveSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
+
+    private final BrokerConfig config;
+    private final boolean allowsOverrides;
+    private final List<Consumer<SettingsInForce>> listeners = new ArrayList<>();
+    private List<ConfigOverride> overrides = List.of();
+    private long index;
+    private volatile boolean controlsLogging;
+    private volatile SettingsInForce current;
+
+    public LiveSettings(BrokerConfig config) {
+        this.config = config;
+        allowsOverrides = config.startupValues().allowsOverrides();
+        current = trial(List.of());
+    }
+
+    public SettingsInForce current() {
+        return current;
+    }
+
+    /** What would be in force with these overrides. */
+    public SettingsInForce trial(List<ConfigOverride> proposed) {
+        return new SettingsInForce(config, allowsOverrides ? proposed : List.of());
+    }
+
+    /** Calls the listener now and after each change. It must not block. */
+    public synchronized void onChange(Consumer<SettingsInForce> listener) {
+        listeners.add(listener);
+        listener.accept(current);
+    }
+
+    /** Calls the action while no change can take place. */
+    public synchronized void withCurrent(Consumer<SettingsInForce> action) {
+        action.accept(current);
+    }
+
+    /** Only a node that owns its process may change log levels. */
+    public void onLogLevels(Consumer<Map<String, String>> listener) {
+        controlsLogging = true;
+        onChange(settings -> listener.accept(settings.logLevels()));
+    }
+
+    /** Applies the overrides of the metadata at that index, unless newer ones were applied. */
+    public synchronized void update(long metadataIndex, List<ConfigOverride> latest) {
+        if (metadataIndex < index) {
+            return;
+        }
+        index = metadataIndex;
+        if (latest.equals(overrides)) {
+            return;
+        }
+        overrides = List.copyOf(latest);
+        SettingsInForce before = current;
+        current = trial(latest);
+        if (!current.entries().equals(before.entries())) {
+            LOG.info(
+                    "node {}: overridden settings: {}",
+                    config.nodeId(),
+                    current.overrides()
+                            .map(entry -> entry.getKey() + "=" + entry.getValue())
+                            .toList());
+            listeners.forEach(listener -> listener.accept(current));
+        }
+        warnings().forEach(warning -> LOG.warn("node {}: {}", config.nodeId(), warning));
+    }
+
+    /** Which overrides have no effect here, and why. */
+    public List<String> warnings() {
+        SettingsInForce now = current;
+        List<String> warnings = new ArrayList<>();
+        now.problems().forEach(problem -> warnings.add("an override is ignored: " + problem));
+        if (!allowsOverrides) {
+            warnings.add("all overrides are ignored, because config.overrides is false");
+        } else if (!controlsLogging && !now.logLevels().isEmpty()) {
+            warnings.add("log levels have no effect, because the application that embeds this node configures logging");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.client.wire.proto.ConfigEntry;
+import io.raftmq.client.wire.proto.ConfigOrigin;
+import io.raftmq.client.wire.proto.ConfigOverride;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A node's startup values with the overrides laid over them: the node's own, then the cluster's. Immutable. */
+public final class SettingsInForce {
+    /** Connections that must stay free for administrators. */
+    private static final int SPARE_CONNECTIONS = 16;
+
+    private final Map<String, ConfigEntry> entries;
+    private final List<String> problems = new ArrayList<>();
+
+    /** An override that is not valid on this node is left out, so that none can keep the node from running. */
+    SettingsInForce(BrokerConfig config, List<ConfigOverride> overrides) {
+        Map<String, ConfigEntry> startup = config.startupValues().entries(config);
+        entries = new LinkedHashMap<>(startup);
+        overrides.stream()
+                .filter(each -> each.getNodeId() == 0)
+                .forEach(each -> lay(each, ConfigOrigin.ORIGIN_CLUSTER_OVERRIDE));
+        overrides.stream()
+                .filter(each -> each.getNodeId() == config.nodeId())
+                .forEach(each -> lay(each, ConfigOrigin.ORIGIN_NODE_OVERRIDE));
+        long trim = number(Setting.DISK_TRIM_PERCENT);
+        long refuse = number(Setting.DISK_REFUSE_PERCENT);
+        if (refuse < trim && !overrides.isEmpty()) {
+            problems.add("disk.refuse.percent (" + refuse + ") must not be below disk.trim.percent (" + trim + ")");
+            for (Setting setting : List.of(Setting.DISK_TRIM_PERCENT, Setting.DISK_REFUSE_PERCENT)) {
+                entries.put(setting.key(), Objects.requireNonNull(startup.get(setting.key())));
+            }
+        }
+    }
+
+    private void lay(ConfigOverride override, ConfigOrigin origin) {
+        try {
+            entries.put(
+                    override.getKey(),
+                    StartupValues.entry(
+                            override.getKey(), LiveKeys.standard(override.getKey(), override.getValue()), origin, ""));
+        } catch (ConfigException e) {
+            problems.addAll(e.problems());
+        }
+    }
+
+    public List<ConfigEntry> entries() {
+        return List.copyOf(entries.values());
+    }
+
+    /** Why overrides were left out. */
+    public List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    /** The value of a live numeric setting. */
+    public long number(Setting setting) {
+        return SettingValues.parse(
+                setting, Objects.requireNonNull(entries.get(setting.key())).getValue());
+    }
+
+    public int integer(Setting setting) {
+        return (int) number(setting);
+    }
+
+    /** The overridden log levels by logger name; the root logger's name is empty. */
+    public Map<String, String> logLevels() {
+        return overrides()
+                .filter(entry -> LiveKeys.isLogLevel(entry.getKey()))
+                .collect(Collectors.toMap(
+                        entry -> entry.getKey().startsWith(LiveKeys.LOGGER)
+                                ? entry.getKey().substring(LiveKeys.LOGGER.length())
+                                : "",
+                        ConfigEntry::getValue));
+    }
+
+    Stream<ConfigEntry> overrides() {
+        return entries.values().stream()
+                .filter(entry -> entry.getOrigin() == ConfigOrigin.ORIGIN_CLUSTER_OVERRIDE
+                        || entry.getOrigin() == ConfigOrigin.ORIGIN_NODE_OVERRIDE);
+    }
+
+    /** The harm that a change from {@code before} to these settings would do at once. */
+    public List<String> hazards(SettingsInForce before, int diskUsedPercent, int openConnections) {
+        List<String> hazards = new ArrayList<>();
+        if (isLowered(Setting.DISK_TRIM_PERCENT, before) && number(Setting.DISK_TRIM_PERCENT) <= diskUsedPercent) {
+            hazards.add("the disk is " + diskUsedPercent + " % full, so disk.trim.percent="
+                    + number(Setting.DISK_TRIM_PERCENT) + " would delete the oldest messages now");
+        }
+        if (isLowered(Setting.DISK_REFUSE_PERCENT, before) && number(Setting.DISK_REFUSE_PERCENT) <= diskUsedPercent) {
+            hazards.add("the disk is " + diskUsedPercent + " % full, so disk.refuse.percent="
+                    + number(Setting.DISK_REFUSE_PERCENT) + " would refuse all sends");
+        }
+        long limit = number(Setting.NET_MAX_CONNECTIONS);
+        long forClients = limit - limit / 16; // the rest is reserved for other nodes
+        if (isLowered(Setting.NET_MAX_CONNECTIONS, before) && forClients < openConnections + SPARE_CONNECTIONS) {
+            hazards.add(openConnections + " connections are open, so net.max-connections=" + limit
+                    + " could lock out administrators");
+        }
+        return hazards;
+    }
+
+    private boolean isLowered(Setting setting, SettingsInForce before) {
+        return number(setting) < before.number(setting);
+    }
+}

@@ -1,0 +1,65 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.client.wire.proto.ConfigEntry;
+import io.raftmq.client.wire.proto.ConfigOrigin;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The text and origin of each setting that a configuration was read from. It has no part in the configuration's equality. */
+public final class StartupValues {
+    private final @Nullable SettingValues values;
+
+    /** @param values null for a configuration that was built by its constructor */
+    StartupValues(@Nullable SettingValues values) {
+        this.values = values;
+    }
+
+    /** By key, in the order of the reference. Of a configuration that was not read, only the live settings are known. */
+    Map<String, ConfigEntry> entries(BrokerConfig config) {
+        Map<String, ConfigEntry> entries = new LinkedHashMap<>();
+        if (values != null) {
+            for (LoadedConfig.Value value : values.inForce()) {
+                entries.put(value.key(), entry(value.key(), value.text(), values.origin(value.key()), value.source()));
+            }
+        } else {
+            LiveKeys.NUMBERS.forEach((setting, value) -> entries.put(
+                    setting.key(),
+                    entry(
+                            setting.key(),
+                            setting.kind().text(value.applyAsLong(config)),
+                            ConfigOrigin.ORIGIN_COMMAND_LINE,
+                            "")));
+        }
+        return entries;
+    }
+
+    boolean allowsOverrides() {
+        return values == null || values.flag(Setting.CONFIG_OVERRIDES);
+    }
+
+    static ConfigEntry entry(String key, String value, ConfigOrigin origin, String source) {
+        return ConfigEntry.newBuilder()
+                .setKey(key)
+                .setValue(value)
+                .setOrigin(origin)
+                .setSource(source)
+                .setLive(LiveKeys.isLive(key))
+                .build();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StartupValues;
+    }
+
+    @Override
+    public int hashCode() {
+        return 0;
+    }
+
+    @Override
+    public String toString() {
+        return "StartupValues";
+    }
+}

@@ -1,0 +1,185 @@
+package io.raftmq.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.NodeSettings;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.cli.RaftMqCli;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Settings, rebalancing and replication factors on one running cluster, with the commands of their runbooks. */
+@Tag("cluster")
+@Timeout(240)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class LiveChangesTest {
+    private static TestCluster cluster;
+    private static RaftMqClient client;
+    private static Admin admin;
+    private static long uid;
+    private static int sent;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(
+                dir,
+                3,
+                Map.of(
+                        "cluster.join-from",
+                        "*",
+                        "disk.trim.percent",
+                        "96",
+                        "disk.refuse.percent",
+                        "98",
+                        "log.max.bytes",
+                        "1GiB"));
+        client = RaftMqClient.connect(address(1));
+        admin = client.admin();
+        uid = cluster.createTopic("orders", 4);
+        cluster.produce(uid, sent++);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static String address(int node) {
+        return "127.0.0.1:" + cluster.node(node).clientPort();
+    }
+
+    private static String cli(int node, int exit, String words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        int code = RaftMqCli.run(out, out, ("-b " + address(node) + " " + words).split(" "));
+        assertThat(code).as(words + "\n" + out.toString(UTF_8)).isEqualTo(exit);
+        return out.toString(UTF_8);
+    }
+
+    private static List<String> commandsOf(String page) throws IOException {
+        List<String> commands = Files.readAllLines(Path.of("../docs/operations", page)).stream()
+                .filter(line -> line.startsWith("    raftmq "))
+                .map(line -> line.substring("    raftmq ".length()))
+                .toList();
+        assertThat(commands).isNotEmpty();
+        return commands;
+    }
+
+    private static NodeSettings.Entry setting(int node, String key) {
+        return admin.nodeSettings(node).get(key).orElseThrow();
+    }
+
+    @Test
+    @Order(1)
+    void theSettingsRunbookWorks() throws Exception {
+        cluster.node(2).settings().onLogLevels(new LogLevels());
+        for (String command : commandsOf("settings.md")) {
+            assertThat(cli(1, 0, command)).doesNotContain("warning");
+            assertThat(LoggerFactory.getLogger("io.raftmq.store.raft.Any").isDebugEnabled())
+                    .isEqualTo(command.contains("=debug"));
+        }
+        assertThat(cli(3, 0, "config get scrub.rate"))
+                .containsPattern("scrub.rate +1,2,3 +yes +cluster override +32MiB");
+        assertThat(cli(3, 0, "config get rack --node 1 --json")).contains("\"origin\":\"DEFAULT\"", "\"live\":false");
+        assertThat(cli(1, 0, "cluster audit-log")).contains("ALTER_CONFIG");
+    }
+
+    @Test
+    @Order(2)
+    void badChangesAreRefusedAsAWhole() {
+        assertThat(cli(1, 1, "config set scrub.rate=1MiB access=off")).contains("access: cannot be changed");
+        assertThat(cli(1, 1, "config set scrub.rate=1MiB disk.trim.percent=99")).contains("must not be below");
+        assertThat(cli(1, 1, "config set net.max-connections=1")).contains("lock out");
+        assertThat(cli(1, 1, "config set disk.trim.percent=1")).contains("would delete", "--force");
+        assertThat(cli(1, 1, "config set scrub.rate=1MiB --node 9")).contains("UNKNOWN_NODE");
+        cli(1, 2, "config set scrub.rate");
+        cli(1, 2, "config get no.such");
+        assertThat(setting(2, "scrub.rate").value()).isNotEqualTo("1MiB");
+    }
+
+    @Test
+    @Order(3)
+    void limitsTakeEffectSurviveARestartAndHaveAWayBack() throws Exception {
+        cli(1, 0, "config set net.max-connections-per-address=64 --node 3");
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            assertThat(cluster.node(3).view().server().counters().refused()).isZero();
+            for (int i = 0; i < 65; i++) {
+                sockets.add(new Socket("127.0.0.1", cluster.node(3).clientPort()));
+            }
+            Nodes.await(
+                    "a refused connection",
+                    () -> cluster.node(3).view().server().counters().refused() > 0);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+        Nodes.await("connections closed", () -> cluster.node(3).view().server().openConnections() < 32);
+
+        cluster.join(4); // it has no replicas, so a low threshold deletes nothing
+        assertThat(cluster.node(4).view().disk().refusesSends()).isFalse();
+        cli(1, 0, "config set disk.trim.percent=1 disk.refuse.percent=1 --node 4 --force");
+        assertThat(cluster.node(4).view().disk().refusesSends()).isTrue();
+        cluster.restartWith(4, Map.of());
+        assertThat(cluster.node(4).view().disk().refusesSends()).isTrue();
+        cluster.restartWith(4, Map.of("config.overrides", "false"));
+        assertThat(cluster.node(4).view().disk().refusesSends()).isFalse();
+        assertThat(cli(4, 0, "config get disk --node 4")).contains("all overrides are ignored");
+        cli(4, 0, "config unset disk.trim.percent disk.refuse.percent --node 4");
+    }
+
+    @Test
+    @Order(4)
+    void theRebalanceRunbookLosesNothing() throws Exception {
+        if (!cluster.isRunning(4)) {
+            cluster.join(4);
+        }
+        for (String command : commandsOf("rebalance.md")) {
+            String output = cli(1, 0, command);
+            if (command.endsWith("--dry-run")) {
+                assertThat(output).containsPattern("4 +- +0 -> 3 +0 -> 1");
+                assertThat(admin.moveProgress().done()).isTrue();
+            } else if (command.contains("--max-concurrent")) {
+                assertThat(admin.planRebalance().nodes()).allMatch(node -> node.replicas() == 3 && node.leaders() == 1);
+                Nodes.await(
+                        "node 4 leads",
+                        () -> admin.describeTopic("orders").orElseThrow().partitions().stream()
+                                .anyMatch(partition -> partition.leader() == 4));
+            } else if (command.contains("--replicas")) {
+                int factor = Integer.parseInt(command.substring(command.lastIndexOf(' ') + 1));
+                Nodes.await("resized", () -> {
+                    cluster.produce(uid, sent++);
+                    return admin.moveProgress().done();
+                });
+                assertThat(admin.planRebalance().nodes().stream()
+                                .mapToInt(node -> node.replicas())
+                                .sum())
+                        .isEqualTo(4 * factor);
+            }
+        }
+        assertThat(cli(1, 1, "topic alter orders --replicas 5")).contains("too few nodes");
+        admin.setReplicationFactor("orders", 1);
+        Nodes.await("one replica", () -> admin.moveProgress().done());
+        cluster.produce(uid, sent++);
+        assertThat(cluster.fetchAll(uid)).isEqualTo(TestCluster.bodies(sent));
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftmq.broker.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.raftmq.client.wire.proto.ConfigEntry;
+import io.raftmq.client.wire.proto.ConfigOrigin;
+import io.raftmq.client.wire.proto.ConfigOverride;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class LiveSettingsTest {
+    private static LiveSettings node(String more) throws ConfigException {
+        byte[] file = ("node.id=1\ndata.dir=d\nscrub.rate=1MiB\n" + more).getBytes(UTF_8);
+        return new LiveSettings(LoadedConfig.parse(Path.of("node.properties"), file, Map.of("RAFTMQ_RACK", "r1"))
+                .config());
+    }
+
+    private static ConfigOverride override(int node, String key, String value) {
+        return ConfigOverride.newBuilder()
+                .setNodeId(node)
+                .setKey(key)
+                .setValue(value)
+                .build();
+    }
+
+    @Test
+    void eachValueHasItsOrigin() throws Exception {
+        LiveSettings settings = node("");
+        settings.update(
+                5,
+                List.of(
+                        override(1, "disk.trim.percent", "70"),
+                        override(0, "disk.trim.percent", "80"),
+                        override(0, "log.level", "warn"),
+                        override(2, "scrub.rate", "2MiB")));
+        settings.update(4, List.of());
+        assertThat(settings.current().entries())
+                .hasSize(Setting.values().length)
+                .extracting(ConfigEntry::getKey, ConfigEntry::getValue, ConfigEntry::getOrigin, ConfigEntry::getSource)
+                .contains(
+                        tuple("disk.trim.percent", "70", ConfigOrigin.ORIGIN_NODE_OVERRIDE, ""),
+                        tuple("log.level", "warn", ConfigOrigin.ORIGIN_CLUSTER_OVERRIDE, ""),
+                        tuple("rack", "r1", ConfigOrigin.ORIGIN_ENVIRONMENT, "RAFTMQ_RACK"),
+                        tuple("scrub.rate", "1MiB", ConfigOrigin.ORIGIN_FILE, "node.properties, line 3"),
+                        tuple("disk.refuse.percent", "92", ConfigOrigin.ORIGIN_DEFAULT, ""));
+    }
+
+    @Test
+    void storedOverridesThatAreNotValidHereAreIgnored() throws Exception {
+        LiveSettings settings = node("disk.refuse.percent=86");
+        settings.update(
+                1,
+                List.of(
+                        override(0, "disk.trim.percent", "90"),
+                        override(0, "access", "accept"),
+                        override(0, "scrub.rate", "2MiB")));
+        assertThat(settings.current().number(Setting.DISK_TRIM_PERCENT)).isEqualTo(85);
+        assertThat(settings.current().number(Setting.SCRUB_RATE)).isEqualTo(2 << 20);
+        assertThat(settings.warnings()).hasSize(2).allMatch(warning -> warning.startsWith("an override is ignored"));
+    }
+
+    @Test
+    void noPathKeyOrAccessSettingIsLive() {
+        assertThat(Setting.values())
+                .filteredOn(setting -> LiveKeys.isLive(setting.key()))
+                .hasSize(8)
+                .noneMatch(setting ->
+                        setting.kind() == ValueKind.PATH || setting.key().matches(".*(access|tls|admin).*"));
+    }
+
+    @Test
+    void valuesUseTheSharedSyntax() throws Exception {
+        assertThat(LiveKeys.standard("disk.trim.percent", "80%")).isEqualTo("80");
+        assertThat(LiveKeys.standard("scrub.rate", "2048KiB")).isEqualTo("2MiB");
+        assertThat(LiveKeys.standard("log.level.io.netty", "DEBUG")).isEqualTo("debug");
+        for (String wrong : List.of(
+                "scrub.rate=1",
+                "scrub.rate=fast",
+                "scrub.rate=",
+                "log.level=loud",
+                "log.level.ROOT=off",
+                "log.level.a b=off",
+                "net.max-connections=63",
+                "partition.copy.bytes-per-second=1KiB",
+                "data.dir=x",
+                "scrub.rat=1MiB")) {
+            String[] parts = wrong.split("=", 2);
+            assertThatThrownBy(() -> LiveKeys.standard(parts[0], parts[1]))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageStartingWith(parts[0] + ": ");
+        }
+    }
+
+    @Test
+    void onlyALoweredValueIsAHazard() throws Exception {
+        LiveSettings settings = node("");
+        SettingsInForce lower = settings.trial(List.of(
+                override(0, "disk.trim.percent", "50"),
+                override(0, "disk.refuse.percent", "60"),
+                override(0, "net.max-connections", "100")));
+        assertThat(lower.hazards(settings.current(), 49, 10)).isEmpty();
+        assertThat(lower.hazards(settings.current(), 55, 10))
+                .singleElement()
+                .asString()
+                .contains("delete");
+        assertThat(lower.hazards(settings.current(), 60, 90)).hasSize(3);
+        assertThat(lower.hazards(lower, 60, 90)).isEmpty();
+    }
+}

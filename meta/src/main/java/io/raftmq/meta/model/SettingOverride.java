@@ -1,0 +1,15 @@
+package io.raftmq.meta.model;
+
+/**
+ * A node setting that takes precedence over the nodes' own configuration. The metadata does not interpret it.
+ *
+ * @param node the node it is for, or {@link #ALL_NODES}
+ */
+public record SettingOverride(int node, String key, String value) {
+    public static final int ALL_NODES = 0;
+
+    /** Its key in the image. */
+    public String id() {
+        return node + ":" + key;
+    }
+}
