@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.Admin;
 import io.raftmq.client.NodeSettings;
 import io.raftmq.client.RaftMqClient;
@@ -139,8 +140,11 @@ class LiveChangesTest {
         assertThat(cluster.node(4).view().disk().refusesSends()).isFalse();
         cli(1, 0, "config set disk.trim.percent=1 disk.refuse.percent=1 --node 4 --force");
         assertThat(cluster.node(4).view().disk().refusesSends()).isTrue();
-        cluster.restartWith(4, Map.of());
-        assertThat(cluster.node(4).view().disk().refusesSends()).isTrue();
+        BrokerConfig config = cluster.node(4).view().config();
+        cluster.stop(4);
+        try (BrokerNode restarted = Nodes.start(config)) {
+            assertThat(restarted.view().disk().refusesSends()).isTrue();
+        }
         cluster.restartWith(4, Map.of("config.overrides", "false"));
         assertThat(cluster.node(4).view().disk().refusesSends()).isFalse();
         assertThat(cli(4, 0, "config get disk --node 4")).contains("all overrides are ignored");
@@ -161,9 +165,10 @@ class LiveChangesTest {
             } else if (command.contains("--max-concurrent")) {
                 assertThat(admin.planRebalance().nodes()).allMatch(node -> node.replicas() == 3 && node.leaders() == 1);
                 Nodes.await(
-                        "node 4 leads",
+                        "each node leads",
                         () -> admin.describeTopic("orders").orElseThrow().partitions().stream()
-                                .anyMatch(partition -> partition.leader() == 4));
+                                .allMatch(partition -> partition.leader()
+                                        == partition.replicas().get(0)));
             } else if (command.contains("--replicas")) {
                 int factor = Integer.parseInt(command.substring(command.lastIndexOf(' ') + 1));
                 Nodes.await("resized", () -> {

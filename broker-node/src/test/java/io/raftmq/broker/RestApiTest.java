@@ -144,6 +144,23 @@ class RestApiTest {
     }
 
     @Test
+    void settingsAreOverriddenAndMovesPlanned() throws Exception {
+        ok("PATCH /config", "{'node': 1, 'set': {'scrub.rate': '3MiB'}}");
+        assertThat(ok("GET /nodes/1/config").toString()).contains("\"value\":\"3MiB\",\"origin\":\"NODE_OVERRIDE\"");
+        ok("PATCH /config", "{'node': 1, 'unset': ['scrub.rate']}");
+        refused(400, "cannot be changed", "PATCH /config", "{'set': {'access': 'off'}}");
+        assertThat(ok("GET /cluster/rebalance").text("/nodes/0/node")).isEqualTo("1");
+        assertThat(ok("POST /cluster/rebalance", "{'maxConcurrent': 2}").json().path("moves"))
+                .isEmpty();
+        assertThat(ok("DELETE /cluster/rebalance").text("/queued")).isEqualTo("0");
+        assertThat(ok("GET /cluster/moves").text("/moving")).isEqualTo("0");
+        topic("resized", 1);
+        assertThat(api.call("boss", "PATCH /topics/resized", "{'replicationFactor': 2}")
+                        .toString())
+                .contains("too few nodes");
+    }
+
+    @Test
     void messagesKeepTheirBytesAndArePaged() throws Exception {
         topic("stored", 2);
         byte[] binary = {0, (byte) 0xff, '\n'};

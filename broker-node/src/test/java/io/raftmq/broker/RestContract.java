@@ -30,6 +30,7 @@ final class RestContract {
             "listDeadLetters",
             "getDeadLetter",
             "getClaim",
+            "getConfig",
             "listUsers",
             "describeUser",
             "listAuditLog");

@@ -19,6 +19,7 @@ public final class RestApi {
         Operations api = new Operations();
         FigureRoutes.addTo(api, stats);
         ClusterRoutes.addTo(api, stats);
+        ConfigRoutes.addTo(api);
         TopicRoutes.addTo(api);
         GroupRoutes.addTo(api);
         SendRoutes.addTo(api);

@@ -41,6 +41,9 @@ final class Schemas {
             Map.entry("Client", "node:int protocol address clientId user software groups:[text]"),
             Map.entry(
                     "AuditEntry", "time:time node:int user address clientId action target details outcomeUnknown:bool"),
+            Map.entry("Setting", "node:int key value origin source live:bool"),
+            Map.entry("RebalanceMove", "topic partition:int from:[int] to:[int]"),
+            Map.entry("NodeLoad", "node:int rack replicas:int replicasAfter:int leaders:int leadersAfter:int"),
             Map.entry("Placement", PLACEMENT),
             Map.entry("Partition", PLACEMENT + " logStartOffset:id? endOffset:id? bytes:int?"),
             Map.entry("Topic", TOPIC),

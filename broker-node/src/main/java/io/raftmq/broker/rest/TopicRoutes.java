@@ -46,11 +46,9 @@ final class TopicRoutes {
                 .returns("TopicDetails", TopicRoutes::describe);
         api.change("alterTopic", "PATCH", TOPIC, "Changes the given settings, or adds partitions")
                 .with("partitions:int", "The new partition count; it can only increase")
+                .with("replicationFactor:int", "The partitions follow in the background; lowering it erases replicas")
                 .with(SETTINGS)
-                .returns(
-                        "Topic",
-                        in -> CliModels.topic(in.admin()
-                                .alterTopic(in.topic(), in.integer("partitions", 1, 10_000, 0), settings(in, null))));
+                .returns("Topic", TopicRoutes::alter);
         api.change("deleteTopic", "DELETE", TOPIC, "Deletes a topic with all its messages")
                 .returns("deleted", in -> {
                     in.admin().deleteTopic(in.topic());
@@ -110,6 +108,16 @@ final class TopicRoutes {
             }
             return Output.json(CliModels.topic(existing(in, name)));
         }
+    }
+
+    private static Object alter(Input in) {
+        int partitions = in.integer("partitions", 1, 10_000, 0);
+        TopicSettings settings = settings(in, null);
+        Integer replicas = in.integer("replicationFactor", 1, Integer.MAX_VALUE);
+        if (replicas != null) {
+            in.admin().setReplicationFactor(in.topic(), replicas);
+        }
+        return CliModels.topic(in.admin().alterTopic(in.topic(), partitions, settings));
     }
 
     private static Object describe(Input in) {

@@ -20,6 +20,10 @@ final class HttpVerbsTest {
             cluster alter        = PATCH /cluster
             cluster partitions   = GET /partitions
             cluster audit-log    = GET /cluster/audit-log
+            cluster rebalance    = POST /cluster/rebalance
+            config get           = GET /nodes/{node}/config
+            config set           = PATCH /config
+            config unset         = PATCH /config
             topic create         = POST /topics
             topic list           = GET /topics
             topic describe       = GET /topics/{topic}

@@ -11,14 +11,18 @@ import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.MoveProgress;
+import io.raftmq.client.NodeSettings;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.ProducerAudit;
 import io.raftmq.client.Quota;
+import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.ScrubStatus;
+import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.User;
@@ -129,6 +133,22 @@ public final class CliModels {
 
     public static Object client(ClientConnection client) {
         return only(ClientCommand.shown(List.of(client)));
+    }
+
+    public static Object setting(int node, NodeSettings.Entry entry) {
+        return ConfigCommand.json(node, entry);
+    }
+
+    public static Object settingsChange(SettingsChange change, List<Integer> unconfirmed) {
+        return ConfigCommand.json(change, unconfirmed);
+    }
+
+    public static Object rebalancePlan(RebalancePlan plan) {
+        return RebalanceRun.shown(plan).json();
+    }
+
+    public static Object moveProgress(MoveProgress progress) {
+        return RebalanceRun.shown(progress).json();
     }
 
     public static Object scrub(ScrubStatus status) {

@@ -123,17 +123,37 @@ final class ConfigCommand {
                     root.warn("node " + node + " did not respond; it checks and applies the change when it is back"));
             root.print(Shown.of(
                     done + (change.nodeId() == null ? " for the cluster" : " for node " + change.nodeId()),
-                    Json.map(
-                            "node",
-                            change.nodeId(),
-                            "set",
-                            new TreeMap<>(change.set()),
-                            "unset",
-                            new TreeSet<>(change.unset()),
-                            "unconfirmedNodes",
-                            unconfirmed)));
+                    json(change, unconfirmed)));
         }
         return ExitCodes.OK;
+    }
+
+    static Object json(int node, NodeSettings.Entry entry) {
+        return Json.map(
+                "node",
+                node,
+                "key",
+                entry.key(),
+                "value",
+                entry.value(),
+                "origin",
+                entry.origin(),
+                "source",
+                entry.source(),
+                "live",
+                entry.live());
+    }
+
+    static Object json(SettingsChange change, List<Integer> unconfirmed) {
+        return Json.map(
+                "node",
+                change.nodeId(),
+                "set",
+                new TreeMap<>(change.set()),
+                "unset",
+                new TreeSet<>(change.unset()),
+                "unconfirmedNodes",
+                unconfirmed);
     }
 
     private static boolean matches(NodeSettings.Entry entry, String key) {
@@ -150,19 +170,7 @@ final class ConfigCommand {
                     rows.computeIfAbsent(entry.key(), key -> new LinkedHashMap<>())
                             .computeIfAbsent(entry, same -> new StringJoiner(","))
                             .add(Integer.toString(node.nodeId()));
-                    json.add(Json.map(
-                            "node",
-                            node.nodeId(),
-                            "key",
-                            entry.key(),
-                            "value",
-                            entry.value(),
-                            "origin",
-                            entry.origin(),
-                            "source",
-                            entry.source(),
-                            "live",
-                            entry.live()));
+                    json.add(json(node.nodeId(), entry));
                 }
             }
         }

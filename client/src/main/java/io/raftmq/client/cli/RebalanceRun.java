@@ -77,7 +77,7 @@ final class RebalanceRun {
         }
     }
 
-    private static Shown shown(MoveProgress progress) {
+    static Shown shown(MoveProgress progress) {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"
@@ -85,7 +85,7 @@ final class RebalanceRun {
                 Json.map("queued", progress.queued(), "moving", progress.moving()));
     }
 
-    private static Shown shown(RebalancePlan plan) {
+    static Shown shown(RebalancePlan plan) {
         Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "CHANGE");
         plan.moves()
                 .forEach(move -> moves.row(

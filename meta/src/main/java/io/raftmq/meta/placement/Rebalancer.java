@@ -10,6 +10,7 @@ import io.raftmq.meta.model.QueuedMove;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Plans a rebalance in three steps: spread each partition over the racks, even out the nodes' replica counts without undoing that,
@@ -55,8 +58,11 @@ public final class Rebalancer {
 
         /** Whether one less on {@code from} and one more on {@code to} is more even. */
         boolean improves(Topic topic, int from, int to, int topicGap) {
+            if (of(from) - of(to) < 2) {
+                return false;
+            }
             Map<Integer, Integer> own = byTopic.getOrDefault(topic.uid(), Map.of());
-            return of(from) - of(to) >= 2 && own.getOrDefault(from, 0) - own.getOrDefault(to, 0) >= topicGap;
+            return own.getOrDefault(from, 0) - own.getOrDefault(to, 0) >= topicGap;
         }
     }
 
@@ -90,18 +96,13 @@ public final class Rebalancer {
     public void plan(int maxMoves, PlanRebalanceResponse.Builder plan) {
         Map<Integer, Integer> replicasBefore = Map.copyOf(replicas.all);
         Map<Integer, Integer> leadersBefore = Map.copyOf(leaders.all);
-        repeat(item -> moveReplica(item, swap -> swap.rackGain() > 0));
+        repeat(item -> sharesRack(item) && moveReplica(item, nodes.values(), swap -> swap.rackGain() > 0));
         double mean = nodes.keySet().stream().mapToInt(replicas::of).average().orElse(0);
-        // First only from above the mean to below it, which copies the least.
-        for (boolean direct : new boolean[] {true, false}) {
-            for (int gap : TOPIC_GAPS) {
-                repeat(item -> moveReplica(
-                        item,
-                        swap -> swap.rackGain() >= 0
-                                && replicas.improves(item.topic(), swap.from(), swap.to(), gap)
-                                && (!direct || (replicas.of(swap.from()) > mean && replicas.of(swap.to()) < mean))
-                                && (!reports.isFilling(swap.to()) || reports.isFilling(swap.from()))));
-            }
+        for (int gap : TOPIC_GAPS) {
+            evenOut(gap, count -> count > mean, count -> count < mean); // this copies the least
+        }
+        for (int gap : TOPIC_GAPS) {
+            evenOut(gap, count -> true, count -> true);
         }
         for (int gap : TOPIC_GAPS) {
             repeat(item -> moveLeader(item, gap));
@@ -141,6 +142,36 @@ public final class Rebalancer {
                                 && !reports.isDamaged(replica.node(), partition.id()));
     }
 
+    /** Moves replicas between nodes whose counts pass the two tests. It runs on the metadata loop, so it looks at few targets. */
+    private void evenOut(int topicGap, IntPredicate gives, IntPredicate takes) {
+        Supplier<List<Node>> find = () -> {
+            int most = nodes.keySet().stream().mapToInt(replicas::of).max().orElse(0);
+            return nodes.values().stream()
+                    .filter(node -> most - replicas.of(node.id()) >= 2 && takes.test(replicas.of(node.id())))
+                    .toList();
+        };
+        List<Node> targets = new ArrayList<>(find.get());
+        repeat(item -> {
+            boolean moved = !targets.isEmpty()
+                    && moveReplica(
+                            item,
+                            targets,
+                            swap -> swap.rackGain() >= 0
+                                    && gives.test(replicas.of(swap.from()))
+                                    && replicas.improves(item.topic(), swap.from(), swap.to(), topicGap)
+                                    && (!reports.isFilling(swap.to()) || reports.isFilling(swap.from())));
+            if (moved) {
+                targets.clear();
+                targets.addAll(find.get());
+            }
+            return moved;
+        });
+    }
+
+    private boolean sharesRack(Item item) {
+        return item.to().stream().anyMatch(node -> sameRack(item, node, node) > 0);
+    }
+
     private void repeat(Predicate<Item> change) {
         boolean changed = true;
         while (changed) {
@@ -152,9 +183,9 @@ public final class Rebalancer {
     }
 
     /** Replaces one replica by the best of the wanted swaps, if there is one. */
-    private boolean moveReplica(Item item, Predicate<Swap> wanted) {
+    private boolean moveReplica(Item item, Collection<Node> targets, Predicate<Swap> wanted) {
         Swap best = null;
-        for (Node target : nodes.values()) {
+        for (Node target : targets) {
             if (item.to().contains(target.id()) || !capacity.fits(item.partition(), target)) {
                 continue;
             }
