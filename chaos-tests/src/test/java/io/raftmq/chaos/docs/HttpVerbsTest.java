@@ -76,6 +76,7 @@ final class HttpVerbsTest {
             version     = is the tool's own; GET /cluster has the nodes' versions
             completion  = writes a script for the caller's shell
             profile     = edits a file of the caller
+            migrate     = runs for hours as a client of another cluster
             server      = starts a process
             standalone  = starts a process
             bench       = generates load, which must not come from the node that it measures
