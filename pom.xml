@@ -41,6 +41,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.18</logback.version>
     <picocli.version>4.7.7</picocli.version>
+    <aws-lightweight.version>0.1.24</aws-lightweight.version>
     <micrometer.version>1.17.2</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.3</jackson.version>
@@ -201,6 +202,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>aws-lightweight-client-java</artifactId>
+        <version>${aws-lightweight.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

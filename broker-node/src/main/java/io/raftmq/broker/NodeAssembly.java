@@ -42,6 +42,7 @@ import io.raftmq.broker.request.Handlers;
 import io.raftmq.broker.request.NamedListener;
 import io.raftmq.broker.request.admin.ListAuditHandler;
 import io.raftmq.broker.request.admin.ListClientsHandler;
+import io.raftmq.broker.request.backup.BackupHandlers;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.routing.ForwardHandler;
 import io.raftmq.broker.routing.RoutedApi;
@@ -339,6 +340,11 @@ final class NodeAssembly {
                 hosting.services(),
                 directory::identity,
                 access,
+                closing.add(new BackupHandlers(
+                        hosting.services(),
+                        store,
+                        storage.self(),
+                        hosting.view().disk())),
                 Map.of(
                         ApiKey.FORWARD,
                         new ForwardHandler(dispatcher, access),

@@ -31,6 +31,7 @@ import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.ScrubRequest;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.client.wire.proto.TransferLeaderRequest;
@@ -50,6 +51,7 @@ final class AuditedApis {
         HEADERS.put(ApiKey.CREATE_TOPIC, CreateTopicRequest.parser());
         HEADERS.put(ApiKey.ALTER_TOPIC, AlterTopicRequest.parser());
         HEADERS.put(ApiKey.DELETE_TOPIC, DeleteTopicRequest.parser());
+        HEADERS.put(ApiKey.RESTORE_METADATA, RestoreMetadataRequest.parser());
         HEADERS.put(ApiKey.ALTER_GROUP, AlterGroupRequest.parser());
         HEADERS.put(ApiKey.DELETE_GROUP, DeleteGroupRequest.parser());
         HEADERS.put(ApiKey.COPY_GROUP, CopyGroupRequest.parser());
@@ -84,6 +86,9 @@ final class AuditedApis {
         }
         Message header = call.header(parser);
         boolean routine = (header instanceof ScrubRequest scrub && !scrub.getStart())
+                || (header instanceof RestoreMetadataRequest restore
+                        && restore.getName().isEmpty()
+                        && !restore.hasCluster())
                 || (header instanceof EndTransactionRequest end && !end.getOperator())
                 || (header instanceof CopyProgressRequest copy
                         && !copy.getDryRunTarget().isEmpty());
@@ -100,6 +105,8 @@ final class AuditedApis {
     static String target(Message header, MetadataImage image) {
         if (header instanceof AlterUserRequest user) {
             return "user " + user.getName();
+        } else if (header instanceof RestoreMetadataRequest restore && restore.hasCluster()) {
+            return "cluster";
         } else if (header instanceof AlterQuotaRequest quota) {
             return "quota " + quota.getQuota().getName();
         } else if (header instanceof AlterConfigRequest config && config.getNodeId() == 0) {

@@ -15,6 +15,8 @@ import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
+import io.raftmq.client.wire.proto.BackupMetadataRequest;
+import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.CopyGroupRequest;
 import io.raftmq.client.wire.proto.CopyGroupResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -53,6 +55,8 @@ import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeResponse;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsResponse;
+import io.raftmq.client.wire.proto.RestoreMetadataRequest;
+import io.raftmq.client.wire.proto.RestoreMetadataResponse;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
@@ -107,6 +111,9 @@ public record MetaApi<Q extends Message, A extends Message>(ApiKey key, Parser<Q
             ALTER_CONFIG,
             new MetaApi<>(ApiKey.PLAN_REBALANCE, PlanRebalanceRequest.parser(), PlanRebalanceResponse.parser()),
             new MetaApi<>(ApiKey.REBALANCE, RebalanceRequest.parser(), RebalanceResponse.parser()),
+            new MetaApi<>(ApiKey.BACKUP_METADATA, BackupMetadataRequest.parser(), BackupMetadataResponse.parser()),
+            new MetaApi<>(ApiKey.BACKUP_USERS, BackupMetadataRequest.parser(), BackupMetadataResponse.parser()),
+            new MetaApi<>(ApiKey.RESTORE_METADATA, RestoreMetadataRequest.parser(), RestoreMetadataResponse.parser()),
             new MetaApi<>(ApiKey.COPY_GROUP, CopyGroupRequest.parser(), CopyGroupResponse.parser()),
             new MetaApi<>(ApiKey.DRAIN_NODE, DrainNodeRequest.parser(), DrainNodeResponse.parser()),
             new MetaApi<>(ApiKey.REMOVE_NODE, RemoveNodeRequest.parser(), RemoveNodeResponse.parser()),

@@ -115,6 +115,11 @@ public final class DiskWatch {
         return outOfRoom || usedPercent >= refusePercent;
     }
 
+    /** Whether messages are being deleted before their time, or sends are refused. */
+    public boolean isShort() {
+        return bytesToFree > 0 || refusesSends();
+    }
+
     /** Lets a send of so many bytes in, if there is room for it. */
     public boolean admits(int bytes) {
         long needed = (long) bytes + OVERHEAD;

@@ -172,6 +172,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         return image.get().partitions().values().stream()
                 .filter(partition -> partition.belongsTo(self))
                 .filter(partition -> !limit.waiting().contains(partition.id()))
+                .filter(partition -> image.get()
+                        .topic(partition.id().topicUid())
+                        .filter(Topic::restoring)
+                        .isEmpty())
                 .allMatch(partition -> partitions.get(partition.id()) != null || quarantine.holds(partition.id()));
     }
 
@@ -271,6 +275,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                         id -> partitions.get(id) != null,
                         partitions.all().size() + quarantine.failures().count())
                 .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
+        notStarted.addAll(store.takeImported());
         Set<GroupId> leaving = new HashSet<>(notStarted);
         leaving.addAll(quarantine.reasons().keySet());
         leaving.removeIf(id -> !isToGo(id));
@@ -305,7 +310,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         return partition.belongsTo(self)
                 && !quarantine.holds(id)
                 && now.topic(id.topicUid())
-                        .filter(topic -> !runsAs(id, topic.config().syncBeforeAck()))
+                        .filter(topic ->
+                                !topic.restoring() && !runsAs(id, topic.config().syncBeforeAck()))
                         .isPresent();
     }
 

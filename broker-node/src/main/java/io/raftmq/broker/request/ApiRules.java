@@ -104,7 +104,13 @@ final class ApiRules {
                 ApiKey.LIST_AUDIT,
                 ApiKey.ALTER_QUOTA,
                 ApiKey.LIST_QUOTAS);
-        rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS);
+        rule(
+                Who.ADMINISTRATOR,
+                ApiKey.BACKUP_METADATA,
+                ApiKey.BACKUP_PARTITION,
+                ApiKey.RESTORE_METADATA,
+                ApiKey.RESTORE_REPLICA);
+        rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS, ApiKey.BACKUP_USERS);
         rule(
                 Who.NODE,
                 ApiKey.INQUIRE,

@@ -4,6 +4,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.request.admin.AdminHandlers;
+import io.raftmq.broker.request.backup.BackupHandlers;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.common.PartitionServices;
@@ -33,7 +34,11 @@ public final class Handlers {
      * @param others the handlers that live outside this package tree
      */
     public static ApiTable serving(
-            NodeServices node, Supplier<Identity> identity, Access access, Map<ApiKey, ApiHandler> others) {
+            NodeServices node,
+            Supplier<Identity> identity,
+            Access access,
+            BackupHandlers backup,
+            Map<ApiKey, ApiHandler> others) {
         Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
         PartitionServices shared = PartitionServices.of(node);
         SessionHandlers.register(
@@ -46,6 +51,7 @@ public final class Handlers {
         ProduceHandlers.register(table, node, shared);
         ConsumeHandlers.register(table, node, shared);
         AdminHandlers.register(table, node, shared);
+        backup.register(table);
         table.putAll(others);
         return ApiTable.complete(table);
     }

@@ -74,8 +74,9 @@ class DispatcherTest {
         try (WireProbe probe = new WireProbe(server.port())) {
             for (ApiKey api : ApiKey.values()) {
                 WireProbe.Reply reply = probe.ask(api, PingRequest.getDefaultInstance());
-                boolean ofUsers =
-                        api == ApiKey.ALTER_USER || api == ApiKey.LIST_USERS; // nodes pass them on to this one
+                boolean ofUsers = api == ApiKey.ALTER_USER
+                        || api == ApiKey.LIST_USERS
+                        || api == ApiKey.BACKUP_USERS; // nodes pass them on to this one
                 assertThat(reply.failed()).as("%s", api).isEqualTo(api.isBetweenNodes() || ofUsers);
             }
         }

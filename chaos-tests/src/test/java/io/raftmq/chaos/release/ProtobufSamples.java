@@ -12,6 +12,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.client.wire.proto.Raftmq;
 import io.raftmq.client.wire.proto.RaftmqAccess;
 import io.raftmq.client.wire.proto.RaftmqAudit;
+import io.raftmq.client.wire.proto.RaftmqBackup;
 import io.raftmq.client.wire.proto.RaftmqBatch;
 import io.raftmq.client.wire.proto.RaftmqClaims;
 import io.raftmq.client.wire.proto.RaftmqConfig;
@@ -53,6 +54,7 @@ final class ProtobufSamples {
                         Raftmq.getDescriptor(),
                         RaftmqAccess.getDescriptor(),
                         RaftmqBatch.getDescriptor(),
+                        RaftmqBackup.getDescriptor(),
                         RaftmqClaims.getDescriptor(),
                         RaftmqConfig.getDescriptor(),
                         RaftmqDeadletter.getDescriptor(),

@@ -70,6 +70,7 @@ public final class ClusterAdmin implements Admin {
     private final LongFunction<AuditCalls> audits;
     private final UserCalls users;
     private final UsageCalls usage;
+    private final BackupCalls backups;
 
     /** @param patience for one call with all its retries */
     public ClusterAdmin(ClusterCalls cluster, LeaderCalls leaders, Duration patience) {
@@ -89,6 +90,12 @@ public final class ClusterAdmin implements Admin {
         this.audits = topicUid -> new AuditCalls(leaders, patience, topicUid);
         this.users = new UserCalls(metadata);
         this.usage = new UsageCalls(metadata, leaders, patience);
+        this.backups = new BackupCalls(cluster, leaders, patience);
+    }
+
+    /** For the command line; not part of the public API. */
+    public BackupCalls backups() {
+        return backups;
     }
 
     @Override

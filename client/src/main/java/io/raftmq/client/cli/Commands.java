@@ -35,6 +35,8 @@ final class Commands {
         BY_NAME.put("partition", PartitionCommand.class);
         BY_NAME.put("leader", LeaderCommand.class);
         BY_NAME.put("migrate", MigrateCommand.class);
+        BY_NAME.put("backup", BackupCommand.class);
+        BY_NAME.put("restore", RestoreCommand.class);
         BY_NAME.put("profile", ProfileCommand.class);
         BY_NAME.put("completion", CompletionCommand.class);
         BY_NAME.put("version", VersionCommand.class);

@@ -13,19 +13,34 @@ import io.raftmq.store.GroupId;
  * @param creation made up by who created it, so that its retry is known; may be empty
  * @param firstPartitions how many partitions it was created with: what must find its partition again when the topic has
  *     grown is spread over these
+ * @param restoring whether its replicas are being written from a backup; they do not start meanwhile
  */
 public record Topic(
-        long uid, String name, int partitions, TopicConfig config, ByteString creation, int firstPartitions) {
+        long uid,
+        String name,
+        int partitions,
+        TopicConfig config,
+        ByteString creation,
+        int firstPartitions,
+        boolean restoring) {
+    public Topic(long uid, String name, int partitions, TopicConfig config, ByteString creation, int firstPartitions) {
+        this(uid, name, partitions, config, creation, firstPartitions, false);
+    }
+
+    public Topic restored() {
+        return new Topic(uid, name, partitions, config, creation, firstPartitions);
+    }
+
     /** The Raft group of one of its partitions. */
     public GroupId group(int partition) {
         return new GroupId(uid, partition);
     }
 
     public Topic withPartitions(int value) {
-        return new Topic(uid, name, value, config, creation, firstPartitions);
+        return new Topic(uid, name, value, config, creation, firstPartitions, restoring);
     }
 
     public Topic withConfig(TopicConfig value) {
-        return new Topic(uid, name, partitions, value, creation, firstPartitions);
+        return new Topic(uid, name, partitions, value, creation, firstPartitions, restoring);
     }
 }

@@ -32,6 +32,9 @@ public final class FeatureLevel {
     /** From here on users can have a signing secret. */
     public static final int SIGNING_SECRETS = 3;
 
+    /** From here on a cluster can be backed up, and topics can be restored. */
+    public static final int BACKUP = 3;
+
     /** From here on users can have the observe grant. */
     public static final int OBSERVERS = 3;
 

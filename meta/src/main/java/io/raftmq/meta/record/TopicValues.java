@@ -47,6 +47,7 @@ public final class TopicValues {
                 .setConfig(of(topic.config()))
                 .setCreation(topic.creation())
                 .setFirstPartitions(topic.firstPartitions())
+                .setRestoring(topic.restoring())
                 .build();
     }
 
@@ -57,7 +58,8 @@ public final class TopicValues {
                 value.getPartitions(),
                 from(value.getConfig()),
                 value.getCreation(),
-                value.getFirstPartitions());
+                value.getFirstPartitions(),
+                value.getRestoring());
     }
 
     public static PartitionValue of(Partition partition) {

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterUserRequest;
+import io.raftmq.client.wire.proto.BackupMetadataRequest;
 import io.raftmq.client.wire.proto.CopyGroupRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -28,6 +29,7 @@ import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
+import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.meta.model.MetaException;
@@ -134,6 +136,16 @@ public final class Decider {
         QuotaRules quotas = new QuotaRules();
         on(ApiKey.ALTER_QUOTA, AlterQuotaRequest.class, (request, image, m, now) -> quotas.alter(request, image));
         on(ApiKey.LIST_QUOTAS, ListQuotasRequest.class, (request, image, m, now) -> quotas.list(image));
+
+        on(
+                ApiKey.BACKUP_METADATA,
+                BackupMetadataRequest.class,
+                (request, image, m, now) -> BackupRules.metadata(request, image));
+        on(
+                ApiKey.BACKUP_USERS,
+                BackupMetadataRequest.class,
+                (request, image, m, now) -> BackupRules.users(request, image));
+        on(ApiKey.RESTORE_METADATA, RestoreMetadataRequest.class, RestoreRules::restore);
 
         UserRules users = new UserRules();
         on(ApiKey.ALTER_USER, AlterUserRequest.class, (request, image, m, now) -> users.alter(request, image));

@@ -104,6 +104,12 @@ final class Replay {
                         record.getPartitionsAdded().getPartitionsList());
             case TOPIC_DELETED ->
                 draft.removeTopic(topic(record.getTopicDeleted().getUid()));
+            case TOPIC_RESTORED ->
+                draft.putTopic(topic(record.getTopicRestored().getUid()).restored());
+            case SUBSCRIPTION_FLOOR_RAISED ->
+                draft.cluster(cluster -> cluster.withSubscriptionFloor(Math.max(
+                        cluster.subscriptionFloor(),
+                        record.getSubscriptionFloorRaised().getFloor())));
             case PARTITION_TARGETED -> {
                 Partition partition = partition(
                         record.getPartitionTargeted().getUid(),

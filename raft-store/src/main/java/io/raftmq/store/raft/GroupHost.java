@@ -52,6 +52,8 @@ public final class GroupHost implements AutoCloseable {
     /** Held while a group is started or erased, so that neither meets the other half done. */
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
 
+    private final Set<GroupId> imported = ConcurrentHashMap.newKeySet();
+
     private GroupHost(HostResources resources) {
         this.resources = resources;
         this.scrubber = new Scrubber(resources);
@@ -155,6 +157,31 @@ public final class GroupHost implements AutoCloseable {
     public boolean hasAppliedEarlierTermAt(GroupId id, long index, long term) {
         GroupState state = resources.state().group(id);
         return state.appliedIndex() >= index && state.appliedTerm() < term;
+    }
+
+    boolean hasState(GroupId id) {
+        return resources.state().group(id).appliedIndex() > 0;
+    }
+
+    ReplicaImport beginImport(GroupId id, GroupId source, ReplicaPoint point, List<PeerAddress> voters) {
+        return exclusively(id, () -> {
+            if (groups.containsKey(id) || hasState(id)) {
+                throw new IllegalStateException(id + ": cannot be overwritten");
+            }
+            imported.add(id);
+            if (resources.commitLog().groups().contains(id)) {
+                resources.state().beginErase(id);
+                erase(id, resources.commitLog(), resources.state());
+            }
+            return new ReplicaImport(resources, id, source, point, voters);
+        });
+    }
+
+    Set<GroupId> takeImported() {
+        Set<GroupId> taken = new HashSet<>(imported);
+        imported.removeAll(taken);
+        taken.removeIf(groups::containsKey);
+        return taken;
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#localGroups}. */

@@ -14,6 +14,7 @@ import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
 import io.raftmq.store.transport.JraftHooks;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -86,6 +87,32 @@ public final class RaftStore implements AutoCloseable {
      */
     public boolean hasAppliedEarlierTermAt(GroupId id, long index, long term) {
         return host.hasAppliedEarlierTermAt(id, index, term);
+    }
+
+    /** Opens the replica for a backup; empty unless it runs here. */
+    public Optional<ReplicaExport> export(GroupId id) {
+        return host.group(id)
+                .filter(group -> group instanceof RunningGroup running && running.inAction())
+                .map(group -> ((RunningGroup) group).export());
+    }
+
+    /** Whether the replica has applied an entry, or was imported completely. */
+    public boolean hasState(GroupId id) {
+        return host.hasState(id);
+    }
+
+    /**
+     * Begins to write a replica from a backup of {@code source}, and erases what an unfinished import left.
+     *
+     * @throws IllegalStateException if the group runs here or {@linkplain #hasState has a state}
+     */
+    public ReplicaImport beginImport(GroupId id, GroupId source, ReplicaPoint point, List<PeerAddress> voters) {
+        return host.beginImport(id, source, point, voters);
+    }
+
+    /** The groups that are not running and whose import began since the last call. They have data to erase if they never start. */
+    public Set<GroupId> takeImported() {
+        return host.takeImported();
     }
 
     /** Every group that has a log, votes or state on this node's disk, whether it runs or not. */

@@ -461,6 +461,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 });
     }
 
+    ReplicaExport export() {
+        return new ReplicaExport(state, log, reads, snapshots, trimmer.holds());
+    }
+
     /** Whether an append waits for room on the disk. */
     boolean waitsForRoom() {
         return storage.waitsForRoom();

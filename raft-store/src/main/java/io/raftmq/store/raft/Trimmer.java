@@ -33,6 +33,7 @@ final class Trimmer {
     private final Executor pool;
     private final Supplier<OptionalLong> neededFrom;
     private final AtomicLong wanted = new AtomicLong();
+    private final TrimHolds holds = new TrimHolds(System::nanoTime);
     /** What {@link #neededFrom} said last, and since when. */
     private volatile long lastNeeded;
 
@@ -62,9 +63,13 @@ final class Trimmer {
         wanted.accumulateAndGet(firstKept, Math::max);
     }
 
+    TrimHolds holds() {
+        return holds;
+    }
+
     /** Whether a trim is wanted and possible now. Cheap when none is wanted. May wait for a replicator's lock. */
     boolean isDue() {
-        return !cutting && canTrimTo(wanted.get() - 1);
+        return !cutting && canTrimTo(holds.firstKept(wanted.get()) - 1);
     }
 
     /**
@@ -73,7 +78,7 @@ final class Trimmer {
      * @return the last index to drop, to be passed to {@link #cut} after a flush; 0 if there is nothing to do now
      */
     long prepare() {
-        long target = wanted.get() - 1;
+        long target = holds.firstKept(wanted.get()) - 1;
         try {
             // The disk holds a prefix of the writes: a mark written after the state is never there without it.
             if (!canTrimTo(target) || state.writtenAppliedIndex() < target) {

@@ -25,6 +25,10 @@ public final class PartitionLookup {
     private final Quarantine quarantine;
     private final Supplier<MetadataImage> image;
 
+    public static PartitionLookup of(NodeServices node) {
+        return new PartitionLookup(node.partitions(), node.quarantine(), node.meta()::image);
+    }
+
     PartitionLookup(Partitions hosted, Quarantine quarantine, Supplier<MetadataImage> image) {
         this.quarantine = quarantine;
         this.hosted = hosted;

@@ -17,7 +17,7 @@ public record PartitionServices(
                 node.config().limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), node.monotonicNanos());
         node.settings().onChange(now -> pace.limit(now.integer(Setting.CATCH_UP_CPU_PERCENT)));
         return new PartitionServices(
-                new PartitionLookup(node.partitions(), node.quarantine(), image),
+                PartitionLookup.of(node),
                 filters,
                 new GroupFilters(filters, image),
                 new FlowControl(

@@ -1,0 +1,170 @@
+package io.raftmq.client.cli;
+
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.admin.ClusterAdmin;
+import io.raftmq.client.cli.backup.BackupRun;
+import io.raftmq.client.cli.backup.BackupStore;
+import io.raftmq.client.cli.backup.Backups;
+import io.raftmq.client.cli.backup.BadBackupException;
+import io.raftmq.client.cli.backup.Prune;
+import io.raftmq.client.cli.backup.Transfer;
+import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupTopic;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Backups. */
+@Command(
+        name = "backup",
+        description = "Backs up a running cluster to a directory or an S3 store, and manages the backups.",
+        footer = {
+            "",
+            "Examples:",
+            "  raftmq backup create /backups/raftmq",
+            "  raftmq backup list /backups/raftmq",
+            "  raftmq backup verify /backups/raftmq",
+            "  raftmq backup prune /backups/raftmq --keep 7"
+        })
+final class BackupCommand {
+    private final RootCommand root;
+
+    BackupCommand(RootCommand root) {
+        this.root = root;
+    }
+
+    @Command(description = "Takes a backup. Copies only the messages that the newest backup in the store lacks.")
+    int create(
+            @Mixin StoreOptions store,
+            @Mixin TransferOptions transfer,
+            @Option(names = "--full", description = "Copy everything, and reuse no chunk") boolean full,
+            @Option(names = "--skip-users", description = "Leave out users and their password verifiers")
+                    boolean skipUsers)
+            throws IOException {
+        BackupStore to = store.open(root);
+        Transfer paced = transfer.start(root);
+        try (RaftMqClient client = root.connect()) {
+            BackupRun.Result result = new BackupRun(((ClusterAdmin) client.admin()).backups(), to, paced, root::warn)
+                    .run(full, skipUsers);
+            Map<String, @Nullable Object> json = json(result.manifest());
+            json.put("writtenBytes", result.writtenBytes());
+            root.print(Shown.of(
+                    "created " + summary(result.manifest()) + ", of which " + Transfer.size(result.writtenBytes())
+                            + " are new",
+                    json));
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            description =
+                    "Lists the backups, oldest first. Needs no cluster. Exits with an error status if a manifest is damaged.")
+    int list(@Mixin StoreOptions store) throws IOException {
+        Backups backups = new Backups(store.open(root));
+        Table table = new Table("ID", "FINISHED", "CLUSTER", "TOPICS", "SIZE");
+        List<Object> rows = new ArrayList<>();
+        int exit = ExitCodes.OK;
+        for (String id : backups.ids()) {
+            try {
+                BackupManifest manifest = backups.manifest(id);
+                table.row(
+                        id,
+                        Instant.ofEpochMilli(manifest.getFinishedMs()),
+                        manifest.getCluster().getId(),
+                        manifest.getTopicsCount(),
+                        Transfer.size(Backups.bytes(manifest.getPartitionsList())));
+                rows.add(json(manifest));
+            } catch (BadBackupException e) {
+                root.warn(String.valueOf(e.getMessage()));
+                exit = ExitCodes.FAILED;
+            }
+        }
+        root.print(Shown.of(table.toString(), rows));
+        return exit;
+    }
+
+    @Command(description = "Reads and checks every chunk of a backup. Needs no cluster.")
+    int verify(
+            @Mixin StoreOptions store,
+            @Mixin TransferOptions transfer,
+            @Option(names = "--id", paramLabel = "ID", description = "The backup. Default: the newest") @Nullable
+                    String id)
+            throws IOException {
+        Backups backups = new Backups(store.open(root));
+        BackupManifest manifest = backups.manifest(id);
+        backups.verify(manifest, manifest.getPartitionsList(), transfer.start(root));
+        root.print(Shown.of("verified " + summary(manifest), json(manifest)));
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            description =
+                    "Deletes all but the newest backups, and the chunks that these do not need. Needs no cluster.")
+    int prune(
+            @Mixin StoreOptions store,
+            @Option(names = "--keep", paramLabel = "N", required = true, description = "How many backups to keep")
+                    int keep,
+            @Mixin PlanConfirmation confirmation)
+            throws IOException {
+        Prune prune = new Prune(store.open(root), Clock.systemUTC());
+        Prune.Plan plan = prune.plan(keep);
+        if (plan.backups().isEmpty() && plan.chunks() == 0) {
+            root.print(Shown.of("nothing to delete", shown(plan, true).json()));
+            return ExitCodes.OK;
+        }
+        confirmation.require(root, shown(plan, false));
+        root.print(shown(prune.run(plan), true));
+        return ExitCodes.OK;
+    }
+
+    private static Shown shown(Prune.Plan plan, boolean done) {
+        String text = (done ? "deleted " : "to delete: ") + plan.backups().size() + " backups and " + plan.chunks()
+                + " chunks of " + Transfer.size(plan.bytes()) + "; "
+                + plan.kept().size() + " backups are kept";
+        return Shown.of(
+                done
+                        ? text
+                        : text + plan.backups().stream().map(id -> "\n  " + id).collect(Collectors.joining()),
+                Json.map(
+                        "done",
+                        done,
+                        "deleted",
+                        plan.backups(),
+                        "kept",
+                        plan.kept(),
+                        "chunks",
+                        plan.chunks(),
+                        "bytes",
+                        plan.bytes()));
+    }
+
+    private static String summary(BackupManifest manifest) {
+        return "backup " + manifest.getId() + ": " + manifest.getTopicsCount() + " topics, "
+                + Transfer.size(Backups.bytes(manifest.getPartitionsList()));
+    }
+
+    private static Map<String, @Nullable Object> json(BackupManifest manifest) {
+        return Json.map(
+                "id", manifest.getId(),
+                "clusterId", manifest.getCluster().getId(),
+                "started", Instant.ofEpochMilli(manifest.getStartedMs()),
+                "finished", Instant.ofEpochMilli(manifest.getFinishedMs()),
+                "topics",
+                        manifest.getTopicsList().stream()
+                                .map(BackupTopic::getName)
+                                .toList(),
+                "users", manifest.getUsersCount(),
+                "bytes", Backups.bytes(manifest.getPartitionsList()));
+    }
+}

@@ -1,0 +1,80 @@
+package io.raftmq.client.cli.backup;
+
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupPartition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The backups in one store: reads them, and checks everything that it returns. */
+public final class Backups {
+    private final BackupStore store;
+
+    public Backups(BackupStore store) {
+        this.store = store;
+    }
+
+    /** Oldest first. */
+    public List<String> ids() throws IOException {
+        return store.list(ManifestFormat.PREFIX).keySet().stream()
+                .map(key -> key.substring(ManifestFormat.PREFIX.length()))
+                .filter(ManifestFormat.ID.asMatchPredicate())
+                .toList();
+    }
+
+    /** @param id null for the newest backup */
+    public BackupManifest manifest(@Nullable String id) throws IOException {
+        if (id == null) {
+            List<String> ids = ids();
+            if (ids.isEmpty()) {
+                throw new IOException("there is no backup in " + store);
+            }
+            return manifest(ids.get(ids.size() - 1));
+        }
+        byte[] content = ManifestFormat.ID.matcher(id).matches()
+                ? store.get(ManifestFormat.PREFIX + id, ManifestFormat.MAX_BYTES)
+                : null;
+        if (content == null) {
+            throw new IOException("there is no backup " + id + " in " + store + "; see raftmq backup list");
+        }
+        return ManifestFormat.decode(id, content);
+    }
+
+    /** Reads and checks every chunk of these partitions. */
+    public void verify(BackupManifest manifest, List<BackupPartition> partitions, Transfer transfer)
+            throws IOException {
+        transfer.begin("verifying", partitions.size());
+        for (BackupPartition partition : partitions) {
+            for (BackupChunk chunk : chunks(partition)) {
+                read(manifest, partition, chunk);
+                transfer.moved(chunk.getSize());
+            }
+            transfer.partitionDone();
+        }
+    }
+
+    /** The bytes of all chunks of these partitions, those shared with other backups included. */
+    public static long bytes(List<BackupPartition> partitions) {
+        return partitions.stream()
+                .flatMap(partition -> chunks(partition).stream())
+                .mapToLong(BackupChunk::getSize)
+                .sum();
+    }
+
+    static List<BackupChunk> chunks(BackupPartition partition) {
+        return Stream.concat(partition.getStateList().stream(), partition.getLogList().stream())
+                .toList();
+    }
+
+    /** A chunk's part of the snapshot stream, or those of its entries that the partition needs. */
+    ByteBuffer read(BackupManifest manifest, BackupPartition partition, BackupChunk chunk) throws IOException {
+        ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
+        return format.body(
+                chunk,
+                store.get(format.key(chunk), chunk.getSize() + 1),
+                partition.getPoint().getFirstIndex());
+    }
+}

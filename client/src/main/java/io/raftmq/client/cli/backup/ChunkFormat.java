@@ -1,0 +1,159 @@
+package io.raftmq.client.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.client.wire.MalformedException;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupPoint;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The chunks of one partition: a header, then part of a snapshot stream, or log entries and their offsets. See backup-format.md. */
+final class ChunkFormat {
+    static final String PREFIX = "chunks/";
+    static final int TARGET_BYTES = 16 << 20;
+    static final int MAX_BYTES = 32 << 20;
+
+    /** Also matches what an interrupted write to a directory leaves. */
+    static final Pattern KEY = Pattern.compile("chunks/\\d+-\\d+/(log|state)-[0-9a-f-]+(\\.tmp)?");
+
+    private static final byte[] MAGIC = "RMQCHK\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION = 1;
+    private static final int STATE = 1;
+    private static final int LOG = 2;
+    private static final int OWNER_AT = 16;
+    private static final int OWNER_BYTES = 28;
+    private static final int HEADER_BYTES = 56;
+
+    /** A chunk's bytes, and its entry in the manifest. */
+    record Encoded(BackupChunk chunk, ByteBuffer content) {}
+
+    private final ByteBuffer owner;
+    private final String prefix;
+
+    ChunkFormat(String clusterId, BackupPoint point) {
+        owner = ByteBuffer.allocate(OWNER_BYTES)
+                .put(Sha256.shortOf(clusterId))
+                .putLong(point.getTopicUid())
+                .putInt(point.getPartition())
+                .flip();
+        prefix = PREFIX + point.getTopicUid() + "-" + point.getPartition() + "/";
+    }
+
+    String prefix() {
+        return prefix;
+    }
+
+    String key(BackupChunk chunk) {
+        String hash = HexFormat.of().formatHex(chunk.getSha256().toByteArray(), 0, 16);
+        return prefix
+                + (chunk.getFirstIndex() == 0
+                        ? "state-"
+                        : "log-" + chunk.getFirstIndex() + "-" + chunk.getLastIndex() + "-")
+                + hash;
+    }
+
+    Encoded state(ByteString piece) {
+        ByteBuffer out = header(STATE, 0, 0, piece.size());
+        piece.copyTo(out);
+        return encoded(out, BackupChunk.newBuilder());
+    }
+
+    /** @param entries consecutive, at least one */
+    Encoded log(List<BackupEntry> entries) {
+        BackupEntry last = entries.get(entries.size() - 1);
+        int bytes = entries.stream().mapToInt(ChunkFormat::size).sum();
+        ByteBuffer out = header(LOG, entries.get(0).index(), entries.size(), bytes);
+        int offsets = out.capacity() - Integer.BYTES * entries.size();
+        for (BackupEntry entry : entries) {
+            out.putInt(offsets, out.position()).put(entry.encode());
+            offsets += Integer.BYTES;
+        }
+        return encoded(
+                out,
+                BackupChunk.newBuilder()
+                        .setFirstIndex(entries.get(0).index())
+                        .setLastIndex(last.index())
+                        .setLastTerm(last.term()));
+    }
+
+    /** What an entry adds to a chunk. */
+    static int size(BackupEntry entry) {
+        return BackupEntry.HEADER_BYTES + entry.payload().remaining() + Integer.BYTES;
+    }
+
+    /**
+     * Checks a chunk against its entry in the manifest, and returns its part of the snapshot stream or its entries.
+     *
+     * @param content null if the store does not have it
+     * @param fromIndex entries before this one are left out
+     */
+    ByteBuffer body(BackupChunk chunk, byte @Nullable [] content, long fromIndex) throws BadBackupException {
+        if (content == null) {
+            throw bad(chunk, "is missing");
+        }
+        ByteBuffer in = ByteBuffer.wrap(content);
+        if (content.length >= HEADER_BYTES && in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
+            if (in.getInt(MAGIC.length) > VERSION) {
+                throw bad(chunk, ManifestFormat.newer(in.getInt(MAGIC.length), VERSION));
+            } else if (!in.slice(OWNER_AT, OWNER_BYTES).equals(owner)) {
+                throw bad(chunk, "belongs to another cluster or partition");
+            }
+        }
+        if (content.length < Math.max(HEADER_BYTES, chunk.getSize())) {
+            throw bad(chunk, "is truncated: it has " + content.length + " of " + chunk.getSize() + " bytes");
+        } else if (!ByteString.copyFrom(Sha256.of(content, content.length)).equals(chunk.getSha256())) {
+            throw bad(chunk, "is damaged: its SHA-256 is not the one in the manifest");
+        }
+        return chunk.getFirstIndex() == 0 ? in.position(HEADER_BYTES).slice() : entries(chunk, in, fromIndex);
+    }
+
+    private ByteBuffer entries(BackupChunk chunk, ByteBuffer in, long fromIndex) throws BadBackupException {
+        long count = chunk.getLastIndex() - chunk.getFirstIndex() + 1;
+        if (count > (in.capacity() - HEADER_BYTES) / Integer.BYTES) {
+            throw bad(chunk, "is damaged: it is too short for its entries");
+        }
+        int offsets = in.capacity() - Integer.BYTES * (int) count;
+        ByteBuffer entries = in.slice(0, offsets).position(HEADER_BYTES);
+        int from = HEADER_BYTES;
+        try {
+            for (int i = 0; i < count; i++) {
+                int at = entries.position();
+                BackupEntry entry = BackupEntry.read(entries);
+                if (entry == null
+                        || entry.index() != chunk.getFirstIndex() + i
+                        || in.getInt(offsets + Integer.BYTES * i) != at) {
+                    throw bad(
+                            chunk, "is damaged: entry " + (chunk.getFirstIndex() + i) + " is not where its index says");
+                }
+                from = entry.index() < fromIndex ? entries.position() : from;
+            }
+        } catch (MalformedException e) {
+            throw bad(chunk, "is damaged: " + e.getMessage());
+        }
+        return entries.position(from).slice();
+    }
+
+    private ByteBuffer header(int kind, long firstIndex, int count, int bodyBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes)
+                .put(MAGIC)
+                .putInt(VERSION)
+                .putInt(kind)
+                .put(owner.duplicate())
+                .putLong(firstIndex)
+                .putInt(count);
+    }
+
+    private static Encoded encoded(ByteBuffer out, BackupChunk.Builder chunk) {
+        chunk.setSize(out.capacity()).setSha256(ByteString.copyFrom(Sha256.of(out.array(), out.capacity())));
+        return new Encoded(chunk.build(), out.clear());
+    }
+
+    private BadBackupException bad(BackupChunk chunk, String problem) {
+        return new BadBackupException("chunk " + key(chunk), problem);
+    }
+}

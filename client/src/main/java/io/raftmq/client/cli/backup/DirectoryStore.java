@@ -1,0 +1,113 @@
+package io.raftmq.client.cli.backup;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A store in a local or mounted directory. Only the owner can read its files, since they hold messages and password verifiers. */
+public final class DirectoryStore implements BackupStore {
+    private static final int WRITE_BYTES = 1 << 20;
+
+    private final Path root;
+
+    public DirectoryStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String key, byte[] content) throws IOException {
+        Path file = root.resolve(key);
+        Path directory = Objects.requireNonNull(file.getParent());
+        try {
+            createDurably(directory);
+            Path temporary = Files.createTempFile(directory, file.getFileName() + "-", ".tmp"); // mode 600
+            try {
+                try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                    for (int at = 0; at < content.length; ) {
+                        at += out.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, content.length - at)));
+                    }
+                    out.force(true);
+                }
+                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+            fsync(directory);
+        } catch (IOException e) {
+            throw new IOException("cannot write " + file + ": " + e, e);
+        }
+    }
+
+    @Override
+    public byte @Nullable [] get(String key, int limit) throws IOException {
+        try (InputStream in = Files.newInputStream(root.resolve(key))) {
+            return in.readNBytes(limit);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public NavigableMap<String, Long> list(String prefix) throws IOException {
+        NavigableMap<String, Long> sizes = new TreeMap<>();
+        Files.walkFileTree(root.resolve(prefix), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                sizes.put(root.relativize(file).toString().replace(File.separatorChar, '/'), attributes.size());
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof NoSuchFileException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw failure;
+            }
+        });
+        return sizes;
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        Path file = root.resolve(key);
+        // A deleted manifest must not return after a power cut, when its chunks are gone.
+        if (Files.deleteIfExists(file) && key.startsWith(ManifestFormat.PREFIX)) {
+            fsync(Objects.requireNonNull(file.getParent()));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+
+    private static void createDurably(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent != null && !Files.isDirectory(directory)) {
+            createDurably(parent);
+            Files.createDirectories(directory);
+            fsync(parent);
+        }
+    }
+
+    private static void fsync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+}

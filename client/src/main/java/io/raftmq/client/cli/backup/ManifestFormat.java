@@ -1,0 +1,106 @@
+package io.raftmq.client.cli.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupPoint;
+import io.raftmq.client.wire.text.Sizes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+
+/** A manifest: magic (8), version (4), a {@code BackupManifest}, and the SHA-256 of all that. See backup-format.md. */
+final class ManifestFormat {
+    static final String PREFIX = "backups/";
+    static final Pattern ID = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{4}");
+    static final int MAX_BYTES = 256 << 20;
+
+    private static final byte[] MAGIC = "RMQBAK\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION = 1;
+    private static final int HEADER_BYTES = 12;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private ManifestFormat() {}
+
+    /** Ids sort by time. */
+    static String newId(Instant now) {
+        return TIME.format(now) + "-"
+                + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt());
+    }
+
+    static byte[] encode(BackupManifest manifest) throws IOException {
+        int length = HEADER_BYTES + manifest.getSerializedSize();
+        if (length + Sha256.BYTES > MAX_BYTES) {
+            throw new IOException(
+                    "the manifest would exceed " + Sizes.format(MAX_BYTES) + ": run backup create with --full");
+        }
+        ByteBuffer out = ByteBuffer.allocate(length + Sha256.BYTES)
+                .put(MAGIC)
+                .putInt(VERSION)
+                .put(manifest.toByteArray());
+        return out.put(Sha256.of(out.array(), length)).array();
+    }
+
+    static BackupManifest decode(String id, byte[] content) throws BadBackupException {
+        String name = "manifest " + PREFIX + id;
+        int known = Math.min(content.length, MAGIC.length);
+        int length = content.length - Sha256.BYTES;
+        if (!Arrays.equals(content, 0, known, MAGIC, 0, known)) {
+            throw new BadBackupException(name, "is not a RaftMQ backup");
+        }
+        int version = length < HEADER_BYTES ? 0 : ByteBuffer.wrap(content).getInt(MAGIC.length);
+        if (version > VERSION) {
+            throw new BadBackupException(name, newer(version, VERSION));
+        }
+        if (version < 1
+                || !Arrays.equals(Sha256.of(content, length), 0, Sha256.BYTES, content, length, content.length)) {
+            throw new BadBackupException(name, "is truncated or damaged: its SHA-256 does not match");
+        }
+        try {
+            BackupManifest manifest = BackupManifest.parser().parseFrom(content, HEADER_BYTES, length - HEADER_BYTES);
+            if (!manifest.getId().equals(id)) {
+                throw new BadBackupException(name, "is the manifest of another backup, " + manifest.getId());
+            } else if (!manifest.getPartitionsList().stream().allMatch(ManifestFormat::isWhole)) {
+                throw new BadBackupException(name, "is damaged: a partition's chunks do not cover its log");
+            }
+            return manifest;
+        } catch (InvalidProtocolBufferException e) {
+            throw new BadBackupException(name, "is damaged: " + e.getMessage());
+        }
+    }
+
+    static String newer(int version, int supported) {
+        return "has format version " + version + ", and this tool reads up to " + supported + ": use a newer RaftMQ";
+    }
+
+    private static boolean isWhole(BackupPartition partition) {
+        BackupPoint point = partition.getPoint();
+        long next = partition.getLogCount() == 0
+                ? point.getFirstIndex()
+                : partition.getLog(0).getFirstIndex();
+        boolean whole = next >= 1 && next <= point.getFirstIndex() && partition.getStateCount() > 0;
+        for (BackupChunk chunk : partition.getLogList()) {
+            whole &= isValid(chunk) && chunk.getFirstIndex() == next && chunk.getLastIndex() >= next;
+            next = chunk.getLastIndex() + 1;
+        }
+        return whole
+                && next == point.getAppliedIndex() + 1
+                && partition.getStateList().stream().allMatch(chunk -> isValid(chunk) && chunk.getFirstIndex() == 0);
+    }
+
+    private static boolean isValid(BackupChunk chunk) {
+        return chunk.getSha256().size() == Sha256.BYTES
+                && chunk.getSize() > 0
+                && chunk.getSize() <= ChunkFormat.MAX_BYTES;
+    }
+}

@@ -1,0 +1,203 @@
+package io.raftmq.client.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.client.admin.BackupCalls;
+import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.client.wire.BackupEntryDecoder;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupPartitionRequest;
+import io.raftmq.client.wire.proto.BackupPartitionResponse;
+import io.raftmq.client.wire.proto.BackupPoint;
+import io.raftmq.client.wire.proto.BackupStep;
+import io.raftmq.client.wire.proto.BackupTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies partitions to the store: a snapshot of the state, then the log entries that no earlier chunk has. If the snapshot or the
+ * entries are lost with a leader, it takes a new snapshot and keeps the chunks written so far.
+ */
+final class PartitionBackup {
+    private static final int ATTEMPTS = 10;
+
+    private final BackupCalls cluster;
+    private final BackupStore store;
+    private final StoreLock lock;
+    private final Transfer transfer;
+    private final String clusterId;
+    private long writtenBytes;
+
+    PartitionBackup(BackupCalls cluster, BackupStore store, StoreLock lock, Transfer transfer, String clusterId) {
+        this.cluster = cluster;
+        this.store = store;
+        this.lock = lock;
+        this.transfer = transfer;
+        this.clusterId = clusterId;
+    }
+
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /**
+     * Returns nothing for a partition in which nothing has happened.
+     *
+     * @param earlier the same partition in an earlier backup
+     */
+    Optional<BackupPartition> copy(BackupTopic topic, int partition, @Nullable BackupPartition earlier)
+            throws IOException {
+        Copy copy = new Copy(topic, partition);
+        if (earlier != null) {
+            copy.takeOver(earlier);
+        }
+        try {
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                copy.begin();
+                if (copy.result.getPoint().getAppliedIndex() == 0) {
+                    return Optional.empty();
+                } else if (copy.state() && copy.log()) {
+                    return Optional.of(copy.result.build());
+                }
+            }
+        } finally {
+            cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build());
+        }
+        throw new IOException("partition " + partition + " of topic " + topic.getName()
+                + " lost its leader or its oldest messages " + ATTEMPTS
+                + " times while it was read: check the nodes' disks and the store's speed, or raise --rate");
+    }
+
+    private final class Copy {
+        final BackupPartition.Builder result = BackupPartition.newBuilder();
+        private final BackupTopic topic;
+        private final int partition;
+        private final ChunkFormat format;
+        private final long session = ThreadLocalRandom.current().nextLong();
+        private final Set<BackupChunk> stored = new HashSet<>();
+
+        Copy(BackupTopic topic, int partition) {
+            this.topic = topic;
+            this.partition = partition;
+            this.format = new ChunkFormat(
+                    clusterId,
+                    BackupPoint.newBuilder()
+                            .setTopicUid(topic.getUid())
+                            .setPartition(partition)
+                            .build());
+        }
+
+        /** Starts from those chunks of an earlier backup that the store still has. */
+        void takeOver(BackupPartition earlier) throws IOException {
+            Map<String, Long> sizes = store.list(format.prefix());
+            Backups.chunks(earlier).stream()
+                    .filter(chunk -> sizes.getOrDefault(format.key(chunk), 0L) == chunk.getSize())
+                    .forEach(stored::add);
+            result.setPoint(earlier.getPoint())
+                    .addAllLog(earlier.getLogList().stream()
+                            .takeWhile(stored::contains)
+                            .toList());
+        }
+
+        /** Known chunks stay if the leader has their last entry with the same term: its log then agrees with all of them. */
+        void begin() throws IOException {
+            List<BackupChunk> known = List.copyOf(result.getLogList());
+            BackupChunk last = known.isEmpty() ? BackupChunk.getDefaultInstance() : known.get(known.size() - 1);
+            BackupPartitionResponse begun =
+                    call(request(BackupStep.BACKUP_BEGIN).setIndex(last.getLastIndex()));
+            BackupPoint.Builder point = begun.getPoint().toBuilder();
+            boolean agrees = !known.isEmpty()
+                    && begun.getTerm() == last.getLastTerm()
+                    && last.getLastIndex() <= point.getAppliedIndex();
+            if (agrees && result.getPoint().getFirstIndex() > point.getFirstIndex()) { // this leader has trimmed less
+                point.setFirstIndex(result.getPoint().getFirstIndex())
+                        .setPriorTerm(result.getPoint().getPriorTerm());
+            }
+            result.clear().setPoint(point).setTimeMs(begun.getTimeMs());
+            known.stream()
+                    .filter(chunk -> agrees && chunk.getLastIndex() >= point.getFirstIndex())
+                    .forEach(result::addLog);
+        }
+
+        boolean state() throws IOException {
+            ByteString pending = ByteString.EMPTY;
+            for (long offset = 0; ; ) {
+                BackupPartitionResponse piece =
+                        call(request(BackupStep.BACKUP_STATE).setOffset(offset));
+                if (piece.getLost()) {
+                    return false;
+                }
+                boolean ended = piece.getData().isEmpty();
+                offset += piece.getData().size();
+                pending = pending.concat(piece.getData());
+                if (pending.size() >= ChunkFormat.TARGET_BYTES || (ended && !pending.isEmpty())) {
+                    result.addState(put(format.state(pending)));
+                    pending = ByteString.EMPTY;
+                }
+                if (ended) {
+                    return true;
+                }
+            }
+        }
+
+        boolean log() throws IOException {
+            BackupPoint point = result.getPoint();
+            long next = result.getLogCount() == 0
+                    ? point.getFirstIndex()
+                    : result.getLog(result.getLogCount() - 1).getLastIndex() + 1;
+            BackupEntryDecoder decoder = new BackupEntryDecoder();
+            List<BackupEntry> pending = new ArrayList<>();
+            int pendingBytes = 0;
+            while (next <= point.getAppliedIndex()) {
+                BackupPartitionResponse piece = call(request(BackupStep.BACKUP_LOG)
+                        .setPoint(point)
+                        .setIndex(next)
+                        .setOffset(decoder.partialBytes()));
+                if (piece.getLost()) {
+                    return false;
+                }
+                for (BackupEntry entry : decoder.add(piece.getData().asReadOnlyByteBuffer())) {
+                    pending.add(entry);
+                    pendingBytes += ChunkFormat.size(entry);
+                    next++;
+                    if (pendingBytes >= ChunkFormat.TARGET_BYTES || next > point.getAppliedIndex()) {
+                        result.addLog(put(format.log(pending)));
+                        pending.clear();
+                        pendingBytes = 0;
+                    }
+                }
+            }
+            return true;
+        }
+
+        BackupPartitionRequest.Builder request(BackupStep step) {
+            return BackupPartitionRequest.newBuilder()
+                    .setTopicUid(topic.getUid())
+                    .setPartition(partition)
+                    .setSession(session)
+                    .setStep(step);
+        }
+
+        private BackupPartitionResponse call(BackupPartitionRequest.Builder request) throws IOException {
+            lock.renew();
+            BackupPartitionResponse response = cluster.read(topic, request.build());
+            transfer.moved(response.getData().size());
+            return response;
+        }
+
+        private BackupChunk put(ChunkFormat.Encoded encoded) throws IOException {
+            if (stored.add(encoded.chunk())) {
+                store.put(format.key(encoded.chunk()), encoded.content().array());
+                writtenBytes += encoded.chunk().getSize();
+            }
+            return encoded.chunk();
+        }
+    }
+}

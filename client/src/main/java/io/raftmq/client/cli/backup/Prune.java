@@ -1,0 +1,76 @@
+package io.raftmq.client.cli.backup;
+
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupPartition;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+
+/** Deletes old backups, and the chunks that no other backup needs. */
+public final class Prune {
+    /** @param chunks how many become unused, those of failed backups included */
+    public record Plan(List<String> backups, List<String> kept, int chunks, long bytes) {}
+
+    private final BackupStore store;
+    private final Backups backups;
+    private final Clock clock;
+
+    public Prune(BackupStore store, Clock clock) {
+        this.store = store;
+        this.backups = new Backups(store);
+        this.clock = clock;
+    }
+
+    public Plan plan(int keep) throws IOException {
+        if (keep < 1) {
+            throw new IllegalArgumentException("--keep must be at least 1");
+        }
+        List<String> ids = backups.ids();
+        int first = Math.max(0, ids.size() - keep);
+        List<String> kept = ids.subList(first, ids.size());
+        return summary(ids.subList(0, first), kept, unused(kept));
+    }
+
+    /** Deletes the plan's backups. The chunks are chosen again, since a backup may have finished in the meantime. */
+    public Plan run(Plan plan) throws IOException {
+        try (StoreLock lock = StoreLock.acquire(store, StoreLock.PRUNE, clock)) {
+            List<String> kept = backups.ids().stream()
+                    .filter(id -> !plan.backups().contains(id))
+                    .toList();
+            Map<String, Long> unused = unused(kept);
+            // Manifests first, so that an interrupted prune leaves no backup without its chunks.
+            for (String id : plan.backups()) {
+                lock.renew();
+                store.delete(ManifestFormat.PREFIX + id);
+            }
+            for (String key : unused.keySet()) {
+                lock.renew();
+                store.delete(key);
+            }
+            return summary(plan.backups(), kept, unused);
+        }
+    }
+
+    /** Fails if a kept manifest cannot be read, since its chunks are unknown then. */
+    private Map<String, Long> unused(List<String> kept) throws IOException {
+        Map<String, Long> unused = store.list(ChunkFormat.PREFIX);
+        unused.keySet().removeIf(ChunkFormat.KEY.asMatchPredicate().negate());
+        for (String id : kept) {
+            BackupManifest manifest = backups.manifest(id);
+            for (BackupPartition partition : manifest.getPartitionsList()) {
+                ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
+                Backups.chunks(partition).forEach(chunk -> unused.remove(format.key(chunk)));
+            }
+        }
+        return unused;
+    }
+
+    private static Plan summary(List<String> deleted, List<String> kept, Map<String, Long> unused) {
+        return new Plan(
+                deleted,
+                kept,
+                unused.size(),
+                unused.values().stream().mapToLong(Long::longValue).sum());
+    }
+}
