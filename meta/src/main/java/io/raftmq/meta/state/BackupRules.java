@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.proto.GroupConfigured;
+import io.raftmq.meta.proto.MetaRecord;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -86,38 +88,20 @@ final class BackupRules {
                 subscription.setSeenUid(0).setSeenPartitions(0);
             }
         }
-        MetaEntry.Builder records = MetaEntry.newBuilder();
-        records.addRecordsBuilder().getGroupSubscribedBuilder().setGroup(value);
-        if (image.assignments().containsKey(group.name())) {
-            records.addRecordsBuilder()
-                    .getGroupAssignedBuilder()
-                    .setGroup(group.name())
-                    .setVersion(image.assignment(group).version());
-        }
-        return item("group", group.name(), records);
+        return item("group", group.name(), GroupRules.subscribed(GroupValues.from(value.build())));
     }
 
     private static BackupItem settings(String group, GroupSettings settings) {
-        MetaEntry.Builder records = MetaEntry.newBuilder();
-        records.addRecordsBuilder()
-                .getGroupConfiguredBuilder()
-                .setName(group)
-                .setSettings(GroupSettingsValues.of(settings));
-        return item("group-settings", group, records);
+        GroupConfigured.Builder value = GroupConfigured.newBuilder().setName(group).setSettings(GroupSettingsValues.of(settings));
+        return item("group-settings", group, MetaRecord.newBuilder().setGroupConfigured(value).build());
     }
 
     private static BackupItem quota(Quota quota) {
-        MetaEntry.Builder records = MetaEntry.newBuilder();
-        records.addRecordsBuilder().setQuotaChanged(QuotaValues.of(quota));
-        return item("quota", quota.name(), records);
+        return item("quota", quota.name(), MetaRecord.newBuilder().setQuotaChanged(QuotaValues.of(quota)).build());
     }
 
-    private static BackupItem item(String kind, String name, MetaEntry.Builder records) {
-        return BackupItem.newBuilder()
-                .setKind(kind)
-                .setName(name)
-                .setRecords(records.build().toByteString())
-                .build();
+    private static BackupItem item(String kind, String name, MetaRecord record) {
+        return BackupItem.newBuilder().setKind(kind).setName(name).setRecord(record.toByteString()).build();
     }
 
     private static AlterUserRequest user(User user) {
@@ -154,7 +138,7 @@ final class BackupRules {
                     .setFeatureLevel(image.featureLevel())
                     .setNextTopicUid(FirstIds.nextTopicUid(image))
                     .setNextProducerId(FirstIds.nextProducerId(image))
-                    .setSubscriptionFloor(image.cluster().subscriptionFloor())
+                    .setSubscriptionVersion(image.groups().values().stream().mapToLong(ConsumerGroup::version).reduce(image.cluster().subscriptionFloor(), Math::max))
                     .setAutoCreateTopics(image.settings().autoCreateTopics())
                     .setDefaultPartitions(image.settings().defaultPartitions())
                     .setUsers(image.users().size()));

@@ -106,10 +106,6 @@ final class Replay {
                 draft.removeTopic(topic(record.getTopicDeleted().getUid()));
             case TOPIC_RESTORED ->
                 draft.putTopic(topic(record.getTopicRestored().getUid()).restored());
-            case SUBSCRIPTION_FLOOR_RAISED ->
-                draft.cluster(cluster -> cluster.withSubscriptionFloor(Math.max(
-                        cluster.subscriptionFloor(),
-                        record.getSubscriptionFloorRaised().getFloor())));
             case PARTITION_TARGETED -> {
                 Partition partition = partition(
                         record.getPartitionTargeted().getUid(),

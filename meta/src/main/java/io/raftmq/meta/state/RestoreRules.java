@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.Assignment;
+import io.raftmq.meta.proto.GroupAssigned;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupCluster;
 import io.raftmq.client.wire.proto.BackupItem;
@@ -30,13 +32,9 @@ import java.util.Map;
 
 /**
  * Decides the steps of a restore; each is safe to repeat. The original cluster may have gone on after the backup, so every counter
- * resumes far beyond the value that the backup has.
+ * resumes beyond the backup's by the distances of {@link NumberJumps}.
  */
 final class RestoreRules {
-    private static final long TOPIC_UID_JUMP = 1L << 20;
-    private static final long PRODUCER_ID_JUMP = 1L << 32;
-    private static final long OWNER_EPOCH_JUMP = 1L << 20;
-    private static final long GROUP_VERSION_JUMP = 1L << 10;
     /** Ids stay exact in JSON. */
     private static final long MAX_ID = 1L << 52;
 
@@ -57,15 +55,16 @@ final class RestoreRules {
 
     private static Decision cluster(BackupCluster backup, MetadataImage image) {
         Bounds.range("next_producer_id", backup.getNextProducerId(), 0, MAX_ID);
-        Bounds.range("subscription_floor", backup.getSubscriptionFloor(), 0, Integer.MAX_VALUE / 2);
+Bounds.range("next_topic_uid", backup.getNextTopicUid(), 0, MAX_ID);
+Bounds.range("subscription_version", backup.getSubscriptionVersion(), 0, Integer.MAX_VALUE / 2);
         Bounds.range("default_partitions", backup.getDefaultPartitions(), 1, Bounds.MAX_PARTITIONS_PER_TOPIC);
         MetaEntry.Builder records = MetaEntry.newBuilder();
-        records.addRecordsBuilder()
-                .getProducerIdsTakenBuilder()
-                .setNext(Math.max(FirstIds.nextProducerId(image), backup.getNextProducerId() + PRODUCER_ID_JUMP));
-        records.addRecordsBuilder()
-                .getSubscriptionFloorRaisedBuilder()
-                .setFloor(backup.getSubscriptionFloor() + GROUP_VERSION_JUMP);
+if (image.topics().isEmpty() && image.groups().isEmpty()) { // otherwise an earlier attempt has done it
+records.addRecordsBuilder().getNumbersSkippedBuilder()
+.setNextTopicUid(Math.max(FirstIds.nextTopicUid(image), backup.getNextTopicUid() + NumberJumps.TOPIC_UIDS))
+.setNextProducerId(Math.max(FirstIds.nextProducerId(image), backup.getNextProducerId() + NumberJumps.PRODUCER_IDS))
+.setSubscriptionVersion(Math.max(image.cluster().subscriptionFloor(), backup.getSubscriptionVersion() + NumberJumps.SUBSCRIPTION_VERSIONS));
+}
         records.addRecordsBuilder()
                 .setSettingsChanged(ClusterValues.of(image.settings()).toBuilder()
                         .setAutoCreateTopics(backup.getAutoCreateTopics())
@@ -74,7 +73,6 @@ final class RestoreRules {
     }
 
     private static Decision create(RestoreTopic request, MetadataImage image, NodeReports reports) {
-        Bounds.range("next_topic_uid", request.getNextTopicUid(), 0, MAX_ID);
         Bounds.range(
                 "first_partitions",
                 request.getFirstPartitions(),
@@ -84,11 +82,7 @@ final class RestoreRules {
         List<MetaRecord> records = new ArrayList<>();
         for (MetaRecord created : ordinary.records()) {
             MetaRecord.Builder record = created.toBuilder();
-            TopicValue.Builder topic = record.getTopicCreatedBuilder().getTopicBuilder();
-            topic.setRestoring(true).setFirstPartitions(request.getFirstPartitions());
-            if (request.getNextTopicUid() > 0) {
-                topic.setUid(Math.max(topic.getUid(), request.getNextTopicUid() + TOPIC_UID_JUMP));
-            }
+            record.getTopicCreatedBuilder().getTopicBuilder().setRestoring(true).setFirstPartitions(request.getFirstPartitions());
             records.add(record.build());
         }
         return new Decision(
@@ -115,8 +109,7 @@ final class RestoreRules {
         List<MetaRecord> records = new ArrayList<>();
         for (BackupItem item : request.getItemsList()) {
             try {
-                records.addAll(
-                        item(MetaEntry.parser().parseFrom(item.getRecords()).getRecordsList(), image));
+                records.addAll(item(MetaRecord.parser().parseFrom(item.getRecord()), image));
             } catch (MetaException refusal) {
                 throw refusal;
             } catch (Exception e) { // not parsed, or not a value that replay could read
@@ -131,15 +124,10 @@ final class RestoreRules {
         return new Decision(records, committed -> DONE);
     }
 
-    private static List<MetaRecord> item(List<MetaRecord> stored, MetadataImage image) {
-        Bounds.range("the number of an item's records", stored.size(), 1, 2);
-        MetaRecord record = stored.get(0);
-        if (record.hasGroupSubscribed()) {
-            return group(
-                    record.getGroupSubscribed().getGroup(),
-                    stored.size() == 1 ? 0 : stored.get(1).getGroupAssigned().getVersion(),
-                    image);
-        } else if (record.hasGroupConfigured()) {
+    private static List<MetaRecord> item(MetaRecord record, MetadataImage image) {
+if (record.hasGroupSubscribed()) {
+return group(record.getGroupSubscribed().getGroup(), image);
+} else if (record.hasGroupConfigured()) {
             String name = Bounds.name("group", record.getGroupConfigured().getName(), image);
             var unused = GroupSettingsValues.from(record.getGroupConfigured().getSettings());
             return image.groupSettings().containsKey(name) ? List.of() : List.of(record);
@@ -151,12 +139,13 @@ final class RestoreRules {
                 : List.of(record);
     }
 
-    private static List<MetaRecord> group(GroupValue stored, long ownerEpoch, MetadataImage image) {
+    private static List<MetaRecord> group(GroupValue stored, MetadataImage image) {
+long version = stored.getVersion() + NumberJumps.SUBSCRIPTION_VERSIONS;
         String name = Bounds.name("group", stored.getName(), image);
         ConsumerGroup existing = image.groups().get(name);
         if (existing != null
                 && existing.firstVersion() == stored.getFirstVersion()
-                && existing.version() >= stored.getVersion()) {
+                && existing.version() >= version) {
             return List.of();
         }
         if (existing != null) {
@@ -165,21 +154,18 @@ final class RestoreRules {
                     "group " + name
                             + " was created on this cluster: stop its consumers, delete it, and run the restore again");
         }
-        GroupValue.Builder value = stored.toBuilder();
+        GroupValue.Builder value = stored.toBuilder().setVersion(version);
         for (SubscriptionValue.Builder subscription : value.getSubscriptionsBuilderList()) {
             if (subscription.getSeenUid() != 0) {
                 subscription.setSeenUid(
                         image.topic(subscription.getTopic()).map(Topic::uid).orElse(0L));
             }
         }
-        MetaRecord subscribed = GroupRules.subscribed(GroupValues.from(value.build()));
-        return ownerEpoch == 0
-                ? List.of(subscribed)
-                : List.of(
-                        subscribed,
-                        MetaRecord.newBuilder()
-                                .setGroupAssigned(
-                                        AssignmentValues.change(name, ownerEpoch + OWNER_EPOCH_JUMP, Map.of()))
-                                .build());
-    }
+        ConsumerGroup group = GroupValues.from(value.build());
+if (!group.isAssigned()) {
+return List.of(GroupRules.subscribed(group));
+}
+GroupAssigned unowned = AssignmentValues.change(name, Assignment.none(version).version(), Map.of());
+return List.of(GroupRules.subscribed(group), MetaRecord.newBuilder().setGroupAssigned(unowned).build());
+}
 }

@@ -159,17 +159,17 @@ public final class GroupHost implements AutoCloseable {
         return state.appliedIndex() >= index && state.appliedTerm() < term;
     }
 
-    boolean hasState(GroupId id) {
-        return resources.state().group(id).appliedIndex() > 0;
+    boolean isMember(GroupId id) {
+        return JoinPoint.read(resources.state(), id) != null;
     }
 
     ReplicaImport beginImport(GroupId id, GroupId source, ReplicaPoint point, List<PeerAddress> voters) {
         return exclusively(id, () -> {
-            if (groups.containsKey(id) || hasState(id)) {
+            if (groups.containsKey(id) || isMember(id)) {
                 throw new IllegalStateException(id + ": cannot be overwritten");
             }
             imported.add(id);
-            if (resources.commitLog().groups().contains(id)) {
+            if (resources.commitLog().groups().contains(id) || resources.state().group(id).appliedIndex() > 0) {
                 resources.state().beginErase(id);
                 erase(id, resources.commitLog(), resources.state());
             }

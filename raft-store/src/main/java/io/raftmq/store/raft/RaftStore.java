@@ -96,15 +96,15 @@ public final class RaftStore implements AutoCloseable {
                 .map(group -> ((RunningGroup) group).export());
     }
 
-    /** Whether the replica has applied an entry, or was imported completely. */
-    public boolean hasState(GroupId id) {
-        return host.hasState(id);
+    /** Whether the replica has joined its group, or was imported completely. */
+    public boolean isMember(GroupId id) {
+        return host.isMember(id);
     }
 
     /**
      * Begins to write a replica from a backup of {@code source}, and erases what an unfinished import left.
      *
-     * @throws IllegalStateException if the group runs here or {@linkplain #hasState has a state}
+     * @throws IllegalStateException if the group runs here or {@linkplain #isMember is a member}
      */
     public ReplicaImport beginImport(GroupId id, GroupId source, ReplicaPoint point, List<PeerAddress> voters) {
         return host.beginImport(id, source, point, voters);

@@ -17,13 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a replica from a backup, as an initial voter of a new group. The group must not be started meanwhile. The state is committed
- * last and after the log is fsynced, so a replica with a state is complete. Blocks. One thread at a time.
+ * Writes a replica from a backup, as an initial voter of a new group. The group must not be started meanwhile. The join point is written
+ * last, so a replica that has one is complete. Blocks. One thread at a time.
  */
 public final class ReplicaImport implements AutoCloseable {
-    /** Lease ids contain the term, and the original group may have gone on after the backup. */
-    private static final long TERM_JUMP = 100_000;
-
     private final HostResources host;
     private final GroupId group;
     private final GroupId source;
@@ -71,29 +68,36 @@ public final class ReplicaImport implements AutoCloseable {
                     "an entry is out of order");
             require(entry.index() > 1 || isConfiguration, "the first entry is no configuration");
             lastTerm = entry.term();
-            if (isConfiguration) {
-                byte[] encoded = ConfigurationCodec.encode(configuration(entry.index(), entry.term()));
-                host.state().writeLocal(group, local -> local.put(LocalKinds.CONFIGURATION, entry.index(), encoded));
-                records.add(new LogRecord(entry.kind(), entry.index(), entry.term(), ByteBuffer.wrap(encoded)));
-            } else {
-                records.add(entry);
-            }
+records.add(isConfiguration ? noted(entry.index(), entry.term()) : entry);
         }
         if (!records.isEmpty()) {
             log.append(records, false);
         }
     }
 
-    /** Checks that log and state are whole and belong together, and makes the replica durable. */
-    public void commit() {
+    /**
+     * Checks that log and state are whole and belong together, and makes the replica durable. All replicas must be given the same
+     * arguments.
+     *
+     * @param term of one more entry, which the group's first leader commits; above all terms of the log
+     */
+    public void commit(long term, ByteBuffer payload) {
         require(log.lastIndex() == point.appliedIndex() && lastTerm == point.appliedTerm(), "the log is incomplete");
-        StateFile state = StateFile.verified(stateFile, source);
-        require(
-                state.appliedIndex() == point.appliedIndex() && state.appliedTerm() == point.appliedTerm(),
-                "the state does not belong to the log");
-        host.commitLog().sync();
-        host.commitLog().votes().write(group, point.appliedTerm() + TERM_JUMP, "");
+        if (point.appliedIndex() == 0) {
+            log.append(List.of(noted(1, term)), false);
+        }
+        log.append(List.of(new LogRecord(LogRecord.Kind.DATA, log.lastIndex() + 1, term, payload)), true);
+        host.commitLog().votes().write(group, term, "");
+        if (point.appliedIndex() > 0) {
+            importState();
+        }
         JoinPoint.FOUNDER.write(host.state(), group);
+        host.state().flush();
+    }
+
+    private void importState() {
+        StateFile state = StateFile.verified(stateFile, source);
+        require(state.appliedIndex() == point.appliedIndex() && state.appliedTerm() == point.appliedTerm(), "the state does not belong to the log");
         try (StateImport target = host.state().beginImport(group)) {
             state.into(target);
             target.commit(point.appliedIndex(), point.appliedTerm(), local -> {
@@ -113,6 +117,13 @@ public final class ReplicaImport implements AutoCloseable {
             throw new UncheckedIOException("cannot delete " + stateFile, e);
         }
     }
+
+/** A configuration entry, which is also noted for the {@link ConfigurationHistory}. */
+private LogRecord noted(long index, long term) {
+    byte[] encoded = ConfigurationCodec.encode(configuration(index, term));
+    host.state().writeLocal(group, local -> local.put(LocalKinds.CONFIGURATION, index, encoded));
+    return new LogRecord(LogRecord.Kind.CONFIGURATION, index, term, ByteBuffer.wrap(encoded));
+}
 
     private GroupConfiguration configuration(long index, long term) {
         return new GroupConfiguration(index, term, voters, List.of(), List.of(), List.of());

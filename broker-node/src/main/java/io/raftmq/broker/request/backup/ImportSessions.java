@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.backup;
 
+import io.raftmq.broker.partition.PartitionJumps;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.BackupEntryDecoder;
@@ -33,11 +34,13 @@ final class ImportSessions {
 
     private static final class Session {
         final long id;
+        final long appliedTerm;
         final ReplicaImport replica;
         final BackupEntryDecoder entries = new BackupEntryDecoder();
         long received;
 
-        Session(long id, ReplicaImport replica) {
+        Session(long id, long appliedTerm, ReplicaImport replica) {
+this.appliedTerm = appliedTerm;
             this.id = id;
             this.replica = replica;
         }
@@ -65,7 +68,7 @@ final class ImportSessions {
     RestoreReplicaResponse serve(RestoreReplicaRequest request) {
         GroupId id = new GroupId(request.getTopicUid(), request.getPartition());
         List<PeerAddress> voters = voters(id);
-        if (store.hasState(id)) {
+        if (store.isMember(id)) {
             return COMPLETE;
         }
         if (diskIsFull.getAsBoolean() || !store.hasRoom()) {
@@ -77,7 +80,7 @@ final class ImportSessions {
             ReplicaPoint point = new ReplicaPoint(
                     from.getFirstIndex(), from.getPriorTerm(), from.getAppliedIndex(), from.getAppliedTerm());
             GroupId source = new GroupId(from.getTopicUid(), from.getPartition());
-            sessions.open(id, () -> new Session(request.getSession(), store.beginImport(id, source, point, voters)));
+            sessions.open(id, () -> new Session(request.getSession(), point.appliedTerm(), store.beginImport(id, source, point, voters)));
             return MORE;
         }
         Session session = sessions.get(id);
@@ -104,7 +107,7 @@ final class ImportSessions {
     }
 
     private RestoreReplicaResponse commit(GroupId id, Session session) {
-        session.replica.commit();
+        session.replica.commit(session.appliedTerm + PartitionJumps.TERMS, PartitionJumps.entry());
         sessions.end(id);
         return COMPLETE;
     }

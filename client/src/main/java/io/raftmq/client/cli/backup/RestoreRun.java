@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.Arrays;
+import io.raftmq.client.wire.proto.BackupPoint;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
@@ -58,31 +60,35 @@ public final class RestoreRun {
         if (plan.whole()) {
             items(manifest.getItemsList());
         }
-        transfer.begin("restoring", plan.partitions().size());
-        for (int i = 0; i < created.size(); i++) {
-            for (BackupPartition partition : plan.topics().get(i).partitions()) {
-                if (!opened.contains(created.get(i).getName())) {
-                    write(created.get(i), partition);
-                }
-                transfer.partitionDone();
-            }
+transfer.begin("restoring", created.stream().mapToInt(TopicInfo::getPartitionsCount).sum());
+for (int i = 0; i < created.size(); i++) {
+    for (BackupPartition partition : withEmpty(plan.topics().get(i))) {
+        if (!opened.contains(created.get(i).getName())) {
+            write(created.get(i), partition);
         }
+        transfer.partitionDone();
+    }
+}
         plan.users().forEach(cluster::createUser);
         created.forEach(topic -> cluster.restore(
                 RestoreMetadataRequest.newBuilder().setName(topic.getName()).setOpenUid(topic.getUid())));
         created.forEach(cluster::awaitLeaders);
     }
 
+/** Empty partitions are written too, since they also have to skip numbers. */
+private static BackupPartition[] withEmpty(RestorePlan.Target topic) {
+    BackupPartition[] all = new BackupPartition[topic.source().getPartitions()];
+    Arrays.setAll(all, number -> BackupPartition.newBuilder().setPoint(BackupPoint.newBuilder().setTopicUid(topic.source().getUid()).setPartition(number).setFirstIndex(1)).build());
+    topic.partitions().forEach(partition -> all[partition.getPoint().getPartition()] = partition);
+    return all;
+}
+
     private TopicInfo create(RestorePlan.Target topic) {
         return cluster.restore(RestoreMetadataRequest.newBuilder()
                         .setName(topic.create().getName())
                         .setCreate(RestoreTopic.newBuilder()
                                 .setTopic(topic.create())
-                                .setFirstPartitions(topic.source().getFirstPartitions())
-                                .setNextTopicUid(
-                                        plan.whole()
-                                                ? plan.manifest().getCluster().getNextTopicUid()
-                                                : 0)))
+                                .setFirstPartitions(topic.source().getFirstPartitions())))
                 .getTopic();
     }
 

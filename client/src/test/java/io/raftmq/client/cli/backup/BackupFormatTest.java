@@ -1,0 +1,199 @@
+package io.raftmq.client.cli.backup;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.client.wire.BackupEntryDecoder;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupPoint;
+import java.nio.ByteBuffer;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Clock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The stored format, what damage does to it, and what a prune may delete. */
+class BackupFormatTest {
+    private static final String ID = "20270101-000000-000-0001";
+    private static final String LATER = "20270102-000000-000-0001";
+    private static final BackupPoint POINT = BackupPoint.newBuilder()
+            .setTopicUid(7).setPartition(1).setFirstIndex(5).setPriorTerm(2).setAppliedIndex(6).setAppliedTerm(3).build();
+    private static final ChunkFormat FORMAT = new ChunkFormat("cluster-a", POINT);
+    private static final List<BackupEntry> ENTRIES = List.of(
+            entry(4, 2, BackupEntry.DATA, "trimmed"), entry(5, 3, BackupEntry.CONFIGURATION, ""), entry(6, 3, BackupEntry.DATA, "kept"));
+    private static final ChunkFormat.Encoded LOG = FORMAT.log(ENTRIES);
+
+    @TempDir
+    Path dir;
+
+    private BackupStore store;
+    private Backups backups;
+
+    @BeforeEach
+    void writeOneBackup() throws IOException {
+        store = new DirectoryStore(dir);
+        backups = new Backups(store);
+        write(ID, "state");
+    }
+
+    @Test
+    void versionOneIsWrittenAndReadAsPinned() throws IOException {
+        StringBuilder written = new StringBuilder();
+        for (String key : store.list("").keySet()) {
+            written.append(key + " " + HexFormat.of().formatHex(store.get(key, 10_000)) + "\n");
+        }
+        assertThat(written.toString()).isEqualTo(Files.readString(Path.of("src/test/resources/backup-v1.txt")));
+
+        BackupManifest manifest = backups.manifest(null);
+        BackupPartition partition = manifest.getPartitions(0);
+        assertThat(UTF_8.decode(backups.read(manifest, partition, partition.getState(0))).toString()).isEqualTo("state");
+        assertThat(new BackupEntryDecoder().add(backups.read(manifest, partition, partition.getLog(0))))
+                .isEqualTo(ENTRIES.subList(1, 3));
+    }
+
+    @Test
+    void everyFlippedByteAndEveryTruncationIsRefusedByName() throws IOException {
+        for (String key : store.list("").keySet()) {
+            byte[] good = store.get(key, 10_000);
+            for (int at = 0; at < good.length; at++) {
+                byte[] flipped = good.clone();
+                flipped[at] ^= 0x10;
+                assertRefused(key, flipped, "");
+                assertRefused(key, Arrays.copyOf(good, at), "truncated");
+            }
+            assertRefused(key, Arrays.copyOf(good, good.length + 1), "damaged");
+            Files.write(dir.resolve(key), good);
+        }
+        verify();
+    }
+
+    @Test
+    void missingForeignAndNewerObjectsAreToldApart() throws IOException {
+        String key = FORMAT.key(LOG.chunk());
+        assertRefused(key, new ChunkFormat("cluster-b", POINT).log(ENTRIES).content().array(), "another cluster");
+        assertRefused(key, ByteBuffer.wrap(LOG.content().array().clone()).putInt(8, 2).array(), "format version 2");
+        store.delete(key);
+        assertThatThrownBy(this::verify).hasMessage("chunk " + key + " is missing");
+
+        String manifest = "backups/" + ID;
+        byte[] good = store.get(manifest, 10_000);
+        BackupManifest.Builder gap = backups.manifest(ID).toBuilder();
+        gap.getPartitionsBuilder(0).getPointBuilder().setAppliedIndex(7);
+        assertRefused(manifest, ManifestFormat.encode(gap.build()), "do not cover");
+        assertRefused(manifest, ByteBuffer.wrap(good).putInt(8, 2).array(), "format version 2");
+        assertRefused(manifest, "PK some other archive".getBytes(UTF_8), "not a RaftMQ backup");
+    }
+
+    @Test
+    void entriesAreReassembledFromPiecesOfAnySize() {
+        BackupEntryDecoder decoder = new BackupEntryDecoder();
+        List<BackupEntry> read = new ArrayList<>();
+        for (BackupEntry entry : ENTRIES) {
+            for (byte each : entry.encode()) {
+                read.addAll(decoder.add(ByteBuffer.wrap(new byte[] {each})));
+            }
+        }
+        assertThat(read).isEqualTo(ENTRIES);
+        byte[] corrupt = ENTRIES.get(0).encode();
+        corrupt[corrupt.length - 1]++;
+        assertThatThrownBy(() -> decoder.add(ByteBuffer.wrap(corrupt))).hasMessage("log entry 4 is corrupt");
+    }
+
+    @Test
+    void pruneKeepsSharedChunksAndFilesThatAreNotItsOwn() throws IOException {
+        write(LATER, "later state");
+        store.put("chunks/notes.txt", new byte[1]);
+        Prune prune = new Prune(store, Clock.systemUTC());
+        assertThat(prune.run(prune.plan(1)).chunks()).isEqualTo(1);
+        assertThat(backups.ids()).containsExactly(LATER);
+        assertThat(store.list("chunks/")).hasSize(3).containsKey("chunks/notes.txt");
+        verify();
+    }
+
+    @Test
+    void pruneSparesABackupThatFinishedAfterThePlan() throws IOException {
+        put(FORMAT.state(ByteString.copyFromUtf8("later state")));
+        Prune prune = new Prune(store, Clock.systemUTC());
+        Prune.Plan plan = prune.plan(1);
+        assertThat(plan.chunks()).isEqualTo(1);
+        write(LATER, "later state");
+        assertThat(prune.run(plan).chunks()).isZero();
+        verify();
+    }
+
+    @Test
+    void pruneRefusesIfAKeptManifestIsUnreadable() throws IOException {
+        store.put("backups/" + LATER, new byte[0]);
+        assertThatThrownBy(() -> new Prune(store, Clock.systemUTC()).plan(1)).hasMessageContaining(LATER);
+    }
+
+    @Test
+    void pruneWaitsForARunningBackupAndFencesAStalledOne() throws IOException {
+        Clock now = Clock.systemUTC();
+        try (StoreLock running = StoreLock.acquire(store, StoreLock.CREATE, now)) {
+            put(FORMAT.state(ByteString.copyFromUtf8("in no manifest yet")));
+            Prune prune = new Prune(store, now);
+            assertThatThrownBy(() -> prune.run(prune.plan(1))).hasMessageContaining("a backup create is running");
+            assertThat(store.list("chunks/")).hasSize(3);
+            running.check();
+
+            Prune later = new Prune(store, Clock.offset(now, Duration.ofMinutes(20)));
+            assertThat(later.run(later.plan(1)).chunks()).isEqualTo(1);
+            assertThatThrownBy(running::check).hasMessageContaining("lost its lock");
+        }
+        StoreLock pruning = StoreLock.acquire(store, StoreLock.PRUNE, now);
+        assertThatThrownBy(() -> StoreLock.acquire(store, StoreLock.CREATE, now)).hasMessageContaining("a backup prune is running");
+        pruning.close();
+        assertThat(store.list("locks/")).isEmpty();
+    }
+
+    @Test
+    void aTransferTakesAtLeastAsLongAsItsRateSays() throws IOException {
+        long began = System.nanoTime();
+        Transfer transfer = new Transfer(1 << 20, line -> {});
+        for (int i = 0; i < 4; i++) {
+            transfer.moved(32 << 10);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(120));
+    }
+
+    private void assertRefused(String key, byte[] content, String reason) throws IOException {
+        Files.write(dir.resolve(key), content);
+        assertThatThrownBy(this::verify).isInstanceOf(BadBackupException.class).hasMessageContainingAll(key, reason);
+    }
+
+    private void verify() throws IOException {
+        BackupManifest manifest = backups.manifest(null);
+        backups.verify(manifest, manifest.getPartitionsList(), new Transfer(-1, line -> {}));
+    }
+
+    private void write(String id, String state) throws IOException {
+        BackupManifest.Builder manifest = BackupManifest.newBuilder().setId(id).setStartedMs(1).setFinishedMs(2);
+        manifest.getClusterBuilder().setId("cluster-a").setFeatureLevel(3);
+        manifest.addTopicsBuilder().setUid(7).setName("orders").setPartitions(2);
+        manifest.addPartitionsBuilder().setPoint(POINT).addState(put(FORMAT.state(ByteString.copyFromUtf8(state)))).addLog(put(LOG));
+        store.put("backups/" + id, ManifestFormat.encode(manifest.build()));
+    }
+
+    private BackupChunk put(ChunkFormat.Encoded encoded) throws IOException {
+        store.put(FORMAT.key(encoded.chunk()), encoded.content().array());
+        return encoded.chunk();
+    }
+
+    private static BackupEntry entry(long index, long term, int kind, String payload) {
+        return new BackupEntry(index, term, kind, UTF_8.encode(payload));
+    }
+}
