@@ -74,6 +74,7 @@ public final class BackupCalls {
         }
     }
 
+    /** The request names a topic, since one without would return all of them. */
     public List<NodeInfo> nodes() {
         return call(ApiKey.METADATA, MetadataRequest.newBuilder().addTopics("-").build(), MetadataResponse.parser())
                 .getNodesList();
