@@ -1,64 +1,63 @@
 package io.raftmq.broker;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.raftmq.client.AssignmentListener;
-import io.raftmq.client.admin.BackupCalls;
-import io.raftmq.client.wire.proto.BackupPartitionRequest;
-import io.raftmq.client.wire.proto.BackupPoint;
-import io.raftmq.client.cli.backup.BackupRun;
-import io.raftmq.client.wire.proto.BackupStep;
-import io.raftmq.client.cli.backup.BackupStore;
-import io.raftmq.client.wire.proto.BackupTopic;
-import io.raftmq.client.cli.backup.Backups;
-import java.io.ByteArrayOutputStream;
-import io.raftmq.client.admin.ClusterAdmin;
-import io.raftmq.client.wire.scram.ClusterKey;
-import io.raftmq.client.DeadLetterFilter;
-import io.raftmq.client.cli.backup.DirectoryStore;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import io.raftmq.client.MessageView;
-import io.raftmq.meta.model.MetadataImage;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.function.Predicate;
-import io.raftmq.client.ProducerOptions;
-import io.raftmq.client.cli.RaftMqCli;
-import io.raftmq.client.RaftMqClient;
-import java.util.Random;
-import io.raftmq.client.cli.backup.RestorePlan;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
-import io.raftmq.client.cli.backup.RestoreRun;
-import io.raftmq.client.SimpleConsumer;
-import io.raftmq.client.SimpleConsumerOptions;
-import java.util.stream.Stream;
-import io.raftmq.client.StreamConsumer;
-import io.raftmq.client.StreamConsumerOptions;
-import io.raftmq.client.TopicPartition;
-import io.raftmq.client.TransactionProducer;
-import io.raftmq.client.TransactionProducerOptions;
-import io.raftmq.client.cli.backup.Transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.client.Admin;
+import io.raftmq.client.AssignmentListener;
+import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.Quota;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.StreamConsumer;
+import io.raftmq.client.StreamConsumerOptions;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.TransactionProducer;
+import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.User;
-import io.raftmq.client.Admin;
-import io.raftmq.client.Credentials;
-import io.raftmq.client.StartFrom;
+import io.raftmq.client.admin.BackupCalls;
+import io.raftmq.client.admin.ClusterAdmin;
+import io.raftmq.client.cli.RaftMqCli;
+import io.raftmq.client.cli.backup.BackupRun;
+import io.raftmq.client.cli.backup.BackupStore;
+import io.raftmq.client.cli.backup.Backups;
+import io.raftmq.client.cli.backup.DirectoryStore;
+import io.raftmq.client.cli.backup.RestorePlan;
+import io.raftmq.client.cli.backup.RestoreRun;
+import io.raftmq.client.cli.backup.Transfer;
+import io.raftmq.client.wire.proto.BackupPartitionRequest;
+import io.raftmq.client.wire.proto.BackupPoint;
+import io.raftmq.client.wire.proto.BackupStep;
+import io.raftmq.client.wire.proto.BackupTopic;
+import io.raftmq.client.wire.proto.RestoreReplicaRequest;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,7 +94,15 @@ class BackupTest {
     private record Site(Path dir, GuardedGateway node, RaftMqClient client) implements AutoCloseable {
         static Site start(Path dir, String... keys) throws Exception {
             GuardedGateway node = new GuardedGateway(
-                    Files.createDirectories(dir), List.of(keys), Map.of("log.segment.bytes", "16MiB", "raft.port", "" + Nodes.freePort(), "retention.check", "100ms"));
+                    Files.createDirectories(dir),
+                    List.of(keys),
+                    Map.of(
+                            "log.segment.bytes",
+                            "16MiB",
+                            "raft.port",
+                            "" + Nodes.freePort(),
+                            "retention.check",
+                            "100ms"));
             return new Site(dir, node, node.connect(ClusterKey.USER, keys[0].toCharArray()));
         }
 
@@ -112,16 +119,24 @@ class BackupTest {
 
         void send(String topic, byte[]... bodies) {
             try (Producer producer = client.producer(ProducerOptions.builder().build())) {
-                Stream.of(bodies).forEach(body -> producer.send(Message.builder(topic).partition(0).body(body).build()));
+                Stream.of(bodies)
+                        .forEach(body -> producer.send(
+                                Message.builder(topic).partition(0).body(body).build()));
             }
         }
 
         byte[] body(String topic, long offset) {
-            return admin().message(new TopicPartition(topic, 0), offset).orElseThrow().body();
+            return admin().message(new TopicPartition(topic, 0), offset)
+                    .orElseThrow()
+                    .body();
         }
 
         RaftGroup replica(String topic) {
-            return node.node.view().store().group(node.image().topic(topic).orElseThrow().group(0)).orElseThrow();
+            return node.node
+                    .view()
+                    .store()
+                    .group(node.image().topic(topic).orElseThrow().group(0))
+                    .orElseThrow();
         }
 
         @Override
@@ -157,12 +172,22 @@ class BackupTest {
             Nodes.await("read by offset", () -> !consumer.poll(POLL).isEmpty());
             consumer.commit();
         }
-        try (Producer producer = source.client().producer(ProducerOptions.builder().build())) {
-            producer.send(Message.builder("orders").partition(0).body("timed").delay(LONG).build());
+        try (Producer producer =
+                source.client().producer(ProducerOptions.builder().build())) {
+            producer.send(Message.builder("orders")
+                    .partition(0)
+                    .body("timed")
+                    .delay(LONG)
+                    .build());
         }
-        TransactionProducerOptions terms = TransactionProducerOptions.builder("shop").topic("orders").firstCheck(LONG).build();
-        try (TransactionProducer producer = source.client().transactionProducer(terms, check -> TransactionDecision.UNKNOWN)) {
-            producer.begin(List.of(Message.builder("orders").partition(0).body("half").build()));
+        TransactionProducerOptions terms = TransactionProducerOptions.builder("shop")
+                .topic("orders")
+                .firstCheck(LONG)
+                .build();
+        try (TransactionProducer producer =
+                source.client().transactionProducer(terms, check -> TransactionDecision.UNKNOWN)) {
+            producer.begin(
+                    List.of(Message.builder("orders").partition(0).body("half").build()));
         }
         admin.alterGroup("billing", GroupSettings.unchanged().withMaxAttempts(7));
         admin.setQuota(new Quota(Quota.Kind.TOPIC, "orders", 5_000, 0, 0, 0));
@@ -186,13 +211,19 @@ class BackupTest {
 
             assertThat(target.run("restore " + store + " --yes").ok()).contains("signing secret");
             Admin restored = target.admin();
-            assertThat(restored.describeTopic("orders").orElseThrow().settings()).isEqualTo(admin.describeTopic("orders").orElseThrow().settings());
+            assertThat(restored.describeTopic("orders").orElseThrow().settings())
+                    .isEqualTo(admin.describeTopic("orders").orElseThrow().settings());
             assertThat(restored.listQuotas()).isEqualTo(admin.listQuotas());
             assertThat(restored.listUsers()).isEqualTo(admin.listUsers());
-            assertThat(restored.alterGroup("billing", GroupSettings.unchanged()).maxAttempts()).isEqualTo(7);
-            assertThat(restored.deadLetters("billing", DeadLetterFilter.all(), null, 10).letters()).hasSize(1);
-            assertThat(restored.timers(new TopicPartition("orders", 0), null, 10)).hasSize(1);
-            restored.resolveTransaction(restored.openTransactions("orders", "shop", 10).get(0).id(), TransactionDecision.COMMIT);
+            assertThat(restored.alterGroup("billing", GroupSettings.unchanged()).maxAttempts())
+                    .isEqualTo(7);
+            assertThat(restored.deadLetters("billing", DeadLetterFilter.all(), null, 10)
+                            .letters())
+                    .hasSize(1);
+            assertThat(restored.timers(new TopicPartition("orders", 0), null, 10))
+                    .hasSize(1);
+            restored.resolveTransaction(
+                    restored.openTransactions("orders", "shop", 10).get(0).id(), TransactionDecision.COMMIT);
             try (SimpleConsumer consumer = shared(target)) {
                 MessageView next = receive(consumer);
                 assertThat(next.body()).isEqualTo(bytes("waiting"));
@@ -206,16 +237,22 @@ class BackupTest {
             }
             target.node().connect("alice", GuardedGateway.PASSWORD).close();
             try (RemotingProbe probe = target.node().probe("alice")) {
-                assertThat(probe.ask(io.raftmq.broker.gateway.remoting.codec.Command.request(105, Map.of("topic", "orders"))).code()).isZero();
+                assertThat(probe.ask(io.raftmq.broker.gateway.remoting.codec.Command.request(
+                                        105, Map.of("topic", "orders")))
+                                .code())
+                        .isZero();
             }
             MetadataImage before = source.node().image();
             MetadataImage after = target.node().image();
             assertThat(after.nextProducerId()).isGreaterThan(before.nextProducerId() + 1_000_000);
             assertThat(after.topic("orders").orElseThrow().uid()).isGreaterThan(before.nextTopicUid() + 10_000);
-            assertThat(after.assignments().get("audit").version()).isGreaterThan(before.assignments().get("audit").version() + 1_000_000);
+            assertThat(after.assignments().get("audit").version())
+                    .isGreaterThan(before.assignments().get("audit").version() + 1_000_000);
 
             target.run("restore " + store + " --yes").ok();
-            assertThat(target.body("orders", 3)).as("a second run changes nothing").isEqualTo(bytes("half"));
+            assertThat(target.body("orders", 3))
+                    .as("a second run changes nothing")
+                    .isEqualTo(bytes("half"));
         }
     }
 
@@ -229,7 +266,8 @@ class BackupTest {
         source.send("big", bytes("last"));
         source.admin().alterTopic("big", 0, TopicSettings.defaults().withRetentionBytes(4 << 20));
         Nodes.await("trimmed", () -> source.replica("big").firstIndex() > 2);
-        Matcher written = Pattern.compile("\"writtenBytes\":(\\d+)").matcher(source.run("backup create --json " + dir).ok());
+        Matcher written = Pattern.compile("\"writtenBytes\":(\\d+)")
+                .matcher(source.run("backup create --json " + dir).ok());
         assertThat(written.find()).isTrue();
         assertThat(Long.parseLong(written.group(1))).isLessThan(100_000);
         assertThat(source.run("backup prune --keep 1 --yes " + dir).ok()).contains("deleted 1 backups");
@@ -251,25 +289,34 @@ class BackupTest {
         BackupCalls calls = ((ClusterAdmin) source.admin()).backups();
         Transfer transfer = new Transfer(-1, line -> {});
         BackupStore failing = failingAt(key -> key.contains("/state-"));
-        assertThatThrownBy(() -> new BackupRun(calls, failing, transfer, line -> {}).run(false, false)).hasMessage("the store failed");
+        assertThatThrownBy(() -> new BackupRun(calls, failing, transfer, line -> {}).run(false, false))
+                .hasMessage("the store failed");
         assertThat(failing.list("")).as("no manifest and no lock").isEmpty();
 
         source.run("backup create " + dir).ok();
         Backups backups = new Backups(failing);
         for (String name : List.of("abandoned", "continued")) {
-            RestorePlan plan = RestorePlan.of(backups.manifest(null), calls, new RestorePlan.Options("flaky", name, null, null, false));
-            assertThatThrownBy(new RestoreRun(calls, backups, plan, transfer)::run).hasMessage("the store failed");
+            RestorePlan plan = RestorePlan.of(
+                    backups.manifest(null), calls, new RestorePlan.Options("flaky", name, null, null, false));
+            assertThatThrownBy(new RestoreRun(calls, backups, plan, transfer)::run)
+                    .hasMessage("the store failed");
         }
         assertThat(source.node().node.view().notReadyBecause()).isEmpty();
-        GroupId abandoned = source.node().image().topic("abandoned").orElseThrow().group(0);
+        GroupId abandoned =
+                source.node().image().topic("abandoned").orElseThrow().group(0);
         assertThat(source.node().node.view().store().localGroups()).contains(abandoned);
         source.admin().deleteTopic("abandoned");
         source.run("restore " + dir + " --topic flaky --as continued --yes").ok();
         assertThat(source.body("continued", 0)).isEqualTo(bytes("one"));
-        Nodes.await("the partial replica is erased", () -> !source.node().node.view().store().localGroups().contains(abandoned));
+        Nodes.await(
+                "the partial replica is erased",
+                () -> !source.node().node.view().store().localGroups().contains(abandoned));
 
-        RestoreReplicaRequest overwrite = RestoreReplicaRequest.newBuilder().setTopicUid(source.replica("flaky").id().topicUid()).build();
-        assertThatThrownBy(() -> calls.write(calls.nodes(), overwrite)).hasMessageContaining("topic flaky is not being restored");
+        RestoreReplicaRequest overwrite = RestoreReplicaRequest.newBuilder()
+                .setTopicUid(source.replica("flaky").id().topicUid())
+                .build();
+        assertThatThrownBy(() -> calls.write(calls.nodes(), overwrite))
+                .hasMessageContaining("topic flaky is not being restored");
     }
 
     @Test
@@ -278,8 +325,12 @@ class BackupTest {
         source.send("held", new byte[600]);
         BackupCalls calls = ((ClusterAdmin) source.admin()).backups();
         RaftGroup replica = source.replica("held");
-        BackupTopic topic = BackupTopic.newBuilder().setName("held").setUid(replica.id().topicUid()).build();
-        BackupPartitionRequest.Builder request = BackupPartitionRequest.newBuilder().setTopicUid(topic.getUid());
+        BackupTopic topic = BackupTopic.newBuilder()
+                .setName("held")
+                .setUid(replica.id().topicUid())
+                .build();
+        BackupPartitionRequest.Builder request =
+                BackupPartitionRequest.newBuilder().setTopicUid(topic.getUid());
         BackupPoint point = calls.read(topic, request.build()).getPoint();
         source.admin().createTopic("free", 1, TopicSettings.defaults().withRetentionBytes(1_000));
         for (String name : List.of("held", "free")) {
@@ -297,26 +348,38 @@ class BackupTest {
 
     private BackupStore failingAt(Predicate<String> fails) {
         BackupStore real = new DirectoryStore(dir);
-        return (BackupStore) java.lang.reflect.Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (proxy, method, args) -> {
-            if (args != null && fails.test((String) args[0])) {
-                throw new IOException("the store failed");
-            }
-            return method.invoke(real, args);
-        });
+        return (BackupStore) java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (proxy, method, args) -> {
+                    if (args != null && fails.test((String) args[0])) {
+                        throw new IOException("the store failed");
+                    }
+                    return method.invoke(real, args);
+                });
     }
 
     private static List<Path> chunks(Path store, String kind) throws IOException {
         try (Stream<Path> files = Files.walk(store)) {
-            return files.filter(file -> file.getFileName().toString().startsWith(kind)).toList();
+            return files.filter(file -> file.getFileName().toString().startsWith(kind))
+                    .toList();
         }
     }
 
     private static SimpleConsumer shared(Site site) {
-        return site.client().simpleConsumer(SimpleConsumerOptions.builder("billing").subscribe("orders").startFrom(StartFrom.earliest()).build());
+        return site.client()
+                .simpleConsumer(SimpleConsumerOptions.builder("billing")
+                        .subscribe("orders")
+                        .startFrom(StartFrom.earliest())
+                        .build());
     }
 
     private static StreamConsumer bound(Site site) {
-        return site.client().streamConsumer(StreamConsumerOptions.builder("audit").subscribe("orders").startFrom(StartFrom.earliest()).build(), AssignmentListener.NONE);
+        return site.client()
+                .streamConsumer(
+                        StreamConsumerOptions.builder("audit")
+                                .subscribe("orders")
+                                .startFrom(StartFrom.earliest())
+                                .build(),
+                        AssignmentListener.NONE);
     }
 
     private static MessageView receive(SimpleConsumer consumer) throws Exception {

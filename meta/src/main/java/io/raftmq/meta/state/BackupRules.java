@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.proto.GroupConfigured;
-import io.raftmq.meta.proto.MetaRecord;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -21,8 +19,9 @@ import io.raftmq.meta.model.Quota;
 import io.raftmq.meta.model.RouteAnswers;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
+import io.raftmq.meta.proto.GroupConfigured;
 import io.raftmq.meta.proto.GroupValue;
-import io.raftmq.meta.proto.MetaEntry;
+import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.SubscriptionValue;
 import io.raftmq.meta.proto.UserValue;
 import io.raftmq.meta.record.FeatureLevel;
@@ -92,16 +91,27 @@ final class BackupRules {
     }
 
     private static BackupItem settings(String group, GroupSettings settings) {
-        GroupConfigured.Builder value = GroupConfigured.newBuilder().setName(group).setSettings(GroupSettingsValues.of(settings));
-        return item("group-settings", group, MetaRecord.newBuilder().setGroupConfigured(value).build());
+        GroupConfigured.Builder value =
+                GroupConfigured.newBuilder().setName(group).setSettings(GroupSettingsValues.of(settings));
+        return item(
+                "group-settings",
+                group,
+                MetaRecord.newBuilder().setGroupConfigured(value).build());
     }
 
     private static BackupItem quota(Quota quota) {
-        return item("quota", quota.name(), MetaRecord.newBuilder().setQuotaChanged(QuotaValues.of(quota)).build());
+        return item(
+                "quota",
+                quota.name(),
+                MetaRecord.newBuilder().setQuotaChanged(QuotaValues.of(quota)).build());
     }
 
     private static BackupItem item(String kind, String name, MetaRecord record) {
-        return BackupItem.newBuilder().setKind(kind).setName(name).setRecord(record.toByteString()).build();
+        return BackupItem.newBuilder()
+                .setKind(kind)
+                .setName(name)
+                .setRecord(record.toByteString())
+                .build();
     }
 
     private static AlterUserRequest user(User user) {
@@ -138,7 +148,9 @@ final class BackupRules {
                     .setFeatureLevel(image.featureLevel())
                     .setNextTopicUid(FirstIds.nextTopicUid(image))
                     .setNextProducerId(FirstIds.nextProducerId(image))
-                    .setSubscriptionVersion(image.groups().values().stream().mapToLong(ConsumerGroup::version).reduce(image.cluster().subscriptionFloor(), Math::max))
+                    .setSubscriptionVersion(image.groups().values().stream()
+                            .mapToLong(ConsumerGroup::version)
+                            .reduce(image.cluster().subscriptionFloor(), Math::max))
                     .setAutoCreateTopics(image.settings().autoCreateTopics())
                     .setDefaultPartitions(image.settings().defaultPartitions())
                     .setUsers(image.users().size()));

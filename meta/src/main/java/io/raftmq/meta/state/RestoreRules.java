@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.Assignment;
-import io.raftmq.meta.proto.GroupAssigned;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupCluster;
 import io.raftmq.client.wire.proto.BackupItem;
@@ -10,17 +8,18 @@ import io.raftmq.client.wire.proto.RestoreItems;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataResponse;
 import io.raftmq.client.wire.proto.RestoreTopic;
+import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.NodeReports;
+import io.raftmq.meta.proto.GroupAssigned;
 import io.raftmq.meta.proto.GroupValue;
 import io.raftmq.meta.proto.MetaEntry;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.SubscriptionValue;
 import io.raftmq.meta.proto.TopicRestored;
-import io.raftmq.meta.proto.TopicValue;
 import io.raftmq.meta.record.AssignmentValues;
 import io.raftmq.meta.record.ClusterValues;
 import io.raftmq.meta.record.GroupSettingsValues;
@@ -55,16 +54,21 @@ final class RestoreRules {
 
     private static Decision cluster(BackupCluster backup, MetadataImage image) {
         Bounds.range("next_producer_id", backup.getNextProducerId(), 0, MAX_ID);
-Bounds.range("next_topic_uid", backup.getNextTopicUid(), 0, MAX_ID);
-Bounds.range("subscription_version", backup.getSubscriptionVersion(), 0, Integer.MAX_VALUE / 2);
+        Bounds.range("next_topic_uid", backup.getNextTopicUid(), 0, MAX_ID);
+        Bounds.range("subscription_version", backup.getSubscriptionVersion(), 0, Integer.MAX_VALUE / 2);
         Bounds.range("default_partitions", backup.getDefaultPartitions(), 1, Bounds.MAX_PARTITIONS_PER_TOPIC);
         MetaEntry.Builder records = MetaEntry.newBuilder();
-if (image.topics().isEmpty() && image.groups().isEmpty()) { // otherwise an earlier attempt has done it
-records.addRecordsBuilder().getNumbersSkippedBuilder()
-.setNextTopicUid(Math.max(FirstIds.nextTopicUid(image), backup.getNextTopicUid() + NumberJumps.TOPIC_UIDS))
-.setNextProducerId(Math.max(FirstIds.nextProducerId(image), backup.getNextProducerId() + NumberJumps.PRODUCER_IDS))
-.setSubscriptionVersion(Math.max(image.cluster().subscriptionFloor(), backup.getSubscriptionVersion() + NumberJumps.SUBSCRIPTION_VERSIONS));
-}
+        if (image.topics().isEmpty() && image.groups().isEmpty()) { // otherwise an earlier attempt has done it
+            records.addRecordsBuilder()
+                    .getNumbersSkippedBuilder()
+                    .setNextTopicUid(
+                            Math.max(FirstIds.nextTopicUid(image), backup.getNextTopicUid() + NumberJumps.TOPIC_UIDS))
+                    .setNextProducerId(Math.max(
+                            FirstIds.nextProducerId(image), backup.getNextProducerId() + NumberJumps.PRODUCER_IDS))
+                    .setSubscriptionVersion(Math.max(
+                            image.cluster().subscriptionFloor(),
+                            backup.getSubscriptionVersion() + NumberJumps.SUBSCRIPTION_VERSIONS));
+        }
         records.addRecordsBuilder()
                 .setSettingsChanged(ClusterValues.of(image.settings()).toBuilder()
                         .setAutoCreateTopics(backup.getAutoCreateTopics())
@@ -82,7 +86,10 @@ records.addRecordsBuilder().getNumbersSkippedBuilder()
         List<MetaRecord> records = new ArrayList<>();
         for (MetaRecord created : ordinary.records()) {
             MetaRecord.Builder record = created.toBuilder();
-            record.getTopicCreatedBuilder().getTopicBuilder().setRestoring(true).setFirstPartitions(request.getFirstPartitions());
+            record.getTopicCreatedBuilder()
+                    .getTopicBuilder()
+                    .setRestoring(true)
+                    .setFirstPartitions(request.getFirstPartitions());
             records.add(record.build());
         }
         return new Decision(
@@ -125,9 +132,9 @@ records.addRecordsBuilder().getNumbersSkippedBuilder()
     }
 
     private static List<MetaRecord> item(MetaRecord record, MetadataImage image) {
-if (record.hasGroupSubscribed()) {
-return group(record.getGroupSubscribed().getGroup(), image);
-} else if (record.hasGroupConfigured()) {
+        if (record.hasGroupSubscribed()) {
+            return group(record.getGroupSubscribed().getGroup(), image);
+        } else if (record.hasGroupConfigured()) {
             String name = Bounds.name("group", record.getGroupConfigured().getName(), image);
             var unused = GroupSettingsValues.from(record.getGroupConfigured().getSettings());
             return image.groupSettings().containsKey(name) ? List.of() : List.of(record);
@@ -140,12 +147,10 @@ return group(record.getGroupSubscribed().getGroup(), image);
     }
 
     private static List<MetaRecord> group(GroupValue stored, MetadataImage image) {
-long version = stored.getVersion() + NumberJumps.SUBSCRIPTION_VERSIONS;
+        long version = stored.getVersion() + NumberJumps.SUBSCRIPTION_VERSIONS;
         String name = Bounds.name("group", stored.getName(), image);
         ConsumerGroup existing = image.groups().get(name);
-        if (existing != null
-                && existing.firstVersion() == stored.getFirstVersion()
-                && existing.version() >= version) {
+        if (existing != null && existing.firstVersion() == stored.getFirstVersion() && existing.version() >= version) {
             return List.of();
         }
         if (existing != null) {
@@ -162,10 +167,13 @@ long version = stored.getVersion() + NumberJumps.SUBSCRIPTION_VERSIONS;
             }
         }
         ConsumerGroup group = GroupValues.from(value.build());
-if (!group.isAssigned()) {
-return List.of(GroupRules.subscribed(group));
-}
-GroupAssigned unowned = AssignmentValues.change(name, Assignment.none(version).version(), Map.of());
-return List.of(GroupRules.subscribed(group), MetaRecord.newBuilder().setGroupAssigned(unowned).build());
-}
+        if (!group.isAssigned()) {
+            return List.of(GroupRules.subscribed(group));
+        }
+        GroupAssigned unowned =
+                AssignmentValues.change(name, Assignment.none(version).version(), Map.of());
+        return List.of(
+                GroupRules.subscribed(group),
+                MetaRecord.newBuilder().setGroupAssigned(unowned).build());
+    }
 }

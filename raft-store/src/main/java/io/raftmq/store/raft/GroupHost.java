@@ -169,7 +169,8 @@ public final class GroupHost implements AutoCloseable {
                 throw new IllegalStateException(id + ": cannot be overwritten");
             }
             imported.add(id);
-            if (resources.commitLog().groups().contains(id) || resources.state().group(id).appliedIndex() > 0) {
+            if (resources.commitLog().groups().contains(id)
+                    || resources.state().group(id).appliedIndex() > 0) {
                 resources.state().beginErase(id);
                 erase(id, resources.commitLog(), resources.state());
             }

@@ -68,7 +68,7 @@ public final class ReplicaImport implements AutoCloseable {
                     "an entry is out of order");
             require(entry.index() > 1 || isConfiguration, "the first entry is no configuration");
             lastTerm = entry.term();
-records.add(isConfiguration ? noted(entry.index(), entry.term()) : entry);
+            records.add(isConfiguration ? noted(entry.index(), entry.term()) : entry);
         }
         if (!records.isEmpty()) {
             log.append(records, false);
@@ -97,7 +97,9 @@ records.add(isConfiguration ? noted(entry.index(), entry.term()) : entry);
 
     private void importState() {
         StateFile state = StateFile.verified(stateFile, source);
-        require(state.appliedIndex() == point.appliedIndex() && state.appliedTerm() == point.appliedTerm(), "the state does not belong to the log");
+        require(
+                state.appliedIndex() == point.appliedIndex() && state.appliedTerm() == point.appliedTerm(),
+                "the state does not belong to the log");
         try (StateImport target = host.state().beginImport(group)) {
             state.into(target);
             target.commit(point.appliedIndex(), point.appliedTerm(), local -> {
@@ -118,12 +120,12 @@ records.add(isConfiguration ? noted(entry.index(), entry.term()) : entry);
         }
     }
 
-/** A configuration entry, which is also noted for the {@link ConfigurationHistory}. */
-private LogRecord noted(long index, long term) {
-    byte[] encoded = ConfigurationCodec.encode(configuration(index, term));
-    host.state().writeLocal(group, local -> local.put(LocalKinds.CONFIGURATION, index, encoded));
-    return new LogRecord(LogRecord.Kind.CONFIGURATION, index, term, ByteBuffer.wrap(encoded));
-}
+    /** A configuration entry, which is also noted for the {@link ConfigurationHistory}. */
+    private LogRecord noted(long index, long term) {
+        byte[] encoded = ConfigurationCodec.encode(configuration(index, term));
+        host.state().writeLocal(group, local -> local.put(LocalKinds.CONFIGURATION, index, encoded));
+        return new LogRecord(LogRecord.Kind.CONFIGURATION, index, term, ByteBuffer.wrap(encoded));
+    }
 
     private GroupConfiguration configuration(long index, long term) {
         return new GroupConfiguration(index, term, voters, List.of(), List.of(), List.of());

@@ -40,7 +40,7 @@ final class ImportSessions {
         long received;
 
         Session(long id, long appliedTerm, ReplicaImport replica) {
-this.appliedTerm = appliedTerm;
+            this.appliedTerm = appliedTerm;
             this.id = id;
             this.replica = replica;
         }
@@ -80,7 +80,10 @@ this.appliedTerm = appliedTerm;
             ReplicaPoint point = new ReplicaPoint(
                     from.getFirstIndex(), from.getPriorTerm(), from.getAppliedIndex(), from.getAppliedTerm());
             GroupId source = new GroupId(from.getTopicUid(), from.getPartition());
-            sessions.open(id, () -> new Session(request.getSession(), point.appliedTerm(), store.beginImport(id, source, point, voters)));
+            sessions.open(
+                    id,
+                    () -> new Session(
+                            request.getSession(), point.appliedTerm(), store.beginImport(id, source, point, voters)));
             return MORE;
         }
         Session session = sessions.get(id);

@@ -1,7 +1,5 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.Arrays;
-import io.raftmq.client.wire.proto.BackupPoint;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
@@ -9,6 +7,7 @@ import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupPoint;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.proto.NodeInfo;
@@ -21,6 +20,7 @@ import io.raftmq.client.wire.proto.TopicInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -60,28 +60,37 @@ public final class RestoreRun {
         if (plan.whole()) {
             items(manifest.getItemsList());
         }
-transfer.begin("restoring", created.stream().mapToInt(TopicInfo::getPartitionsCount).sum());
-for (int i = 0; i < created.size(); i++) {
-    for (BackupPartition partition : withEmpty(plan.topics().get(i))) {
-        if (!opened.contains(created.get(i).getName())) {
-            write(created.get(i), partition);
+        transfer.begin(
+                "restoring",
+                created.stream().mapToInt(TopicInfo::getPartitionsCount).sum());
+        for (int i = 0; i < created.size(); i++) {
+            for (BackupPartition partition : withEmpty(plan.topics().get(i))) {
+                if (!opened.contains(created.get(i).getName())) {
+                    write(created.get(i), partition);
+                }
+                transfer.partitionDone();
+            }
         }
-        transfer.partitionDone();
-    }
-}
         plan.users().forEach(cluster::createUser);
         created.forEach(topic -> cluster.restore(
                 RestoreMetadataRequest.newBuilder().setName(topic.getName()).setOpenUid(topic.getUid())));
         created.forEach(cluster::awaitLeaders);
     }
 
-/** Empty partitions are written too, since they also have to skip numbers. */
-private static BackupPartition[] withEmpty(RestorePlan.Target topic) {
-    BackupPartition[] all = new BackupPartition[topic.source().getPartitions()];
-    Arrays.setAll(all, number -> BackupPartition.newBuilder().setPoint(BackupPoint.newBuilder().setTopicUid(topic.source().getUid()).setPartition(number).setFirstIndex(1)).build());
-    topic.partitions().forEach(partition -> all[partition.getPoint().getPartition()] = partition);
-    return all;
-}
+    /** Empty partitions are written too, since they also have to skip numbers. */
+    private static BackupPartition[] withEmpty(RestorePlan.Target topic) {
+        BackupPartition[] all = new BackupPartition[topic.source().getPartitions()];
+        Arrays.setAll(
+                all,
+                number -> BackupPartition.newBuilder()
+                        .setPoint(BackupPoint.newBuilder()
+                                .setTopicUid(topic.source().getUid())
+                                .setPartition(number)
+                                .setFirstIndex(1))
+                        .build());
+        topic.partitions().forEach(partition -> all[partition.getPoint().getPartition()] = partition);
+        return all;
+    }
 
     private TopicInfo create(RestorePlan.Target topic) {
         return cluster.restore(RestoreMetadataRequest.newBuilder()

@@ -1,26 +1,26 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.raftmq.client.wire.proto.BackupChunk;
-import io.raftmq.client.wire.BackupEntry;
-import io.raftmq.client.wire.BackupEntryDecoder;
-import io.raftmq.client.wire.proto.BackupManifest;
-import io.raftmq.client.wire.proto.BackupPartition;
-import io.raftmq.client.wire.proto.BackupPoint;
-import java.nio.ByteBuffer;
-import com.google.protobuf.ByteString;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.client.wire.BackupEntryDecoder;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupPoint;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,10 +30,18 @@ class BackupFormatTest {
     private static final String ID = "20270101-000000-000-0001";
     private static final String LATER = "20270102-000000-000-0001";
     private static final BackupPoint POINT = BackupPoint.newBuilder()
-            .setTopicUid(7).setPartition(1).setFirstIndex(5).setPriorTerm(2).setAppliedIndex(6).setAppliedTerm(3).build();
+            .setTopicUid(7)
+            .setPartition(1)
+            .setFirstIndex(5)
+            .setPriorTerm(2)
+            .setAppliedIndex(6)
+            .setAppliedTerm(3)
+            .build();
     private static final ChunkFormat FORMAT = new ChunkFormat("cluster-a", POINT);
     private static final List<BackupEntry> ENTRIES = List.of(
-            entry(4, 2, BackupEntry.DATA, "trimmed"), entry(5, 3, BackupEntry.CONFIGURATION, ""), entry(6, 3, BackupEntry.DATA, "kept"));
+            entry(4, 2, BackupEntry.DATA, "trimmed"),
+            entry(5, 3, BackupEntry.CONFIGURATION, ""),
+            entry(6, 3, BackupEntry.DATA, "kept"));
     private static final ChunkFormat.Encoded LOG = FORMAT.log(ENTRIES);
 
     @TempDir
@@ -59,7 +67,9 @@ class BackupFormatTest {
 
         BackupManifest manifest = backups.manifest(null);
         BackupPartition partition = manifest.getPartitions(0);
-        assertThat(UTF_8.decode(backups.read(manifest, partition, partition.getState(0))).toString()).isEqualTo("state");
+        assertThat(UTF_8.decode(backups.read(manifest, partition, partition.getState(0)))
+                        .toString())
+                .isEqualTo("state");
         assertThat(new BackupEntryDecoder().add(backups.read(manifest, partition, partition.getLog(0))))
                 .isEqualTo(ENTRIES.subList(1, 3));
     }
@@ -83,8 +93,10 @@ class BackupFormatTest {
     @Test
     void missingForeignAndNewerObjectsAreToldApart() throws IOException {
         String key = FORMAT.key(LOG.chunk());
-        assertRefused(key, new ChunkFormat("cluster-b", POINT).log(ENTRIES).content().array(), "another cluster");
-        assertRefused(key, ByteBuffer.wrap(LOG.content().array().clone()).putInt(8, 2).array(), "format version 2");
+        assertRefused(
+                key, new ChunkFormat("cluster-b", POINT).log(ENTRIES).content().array(), "another cluster");
+        assertRefused(
+                key, ByteBuffer.wrap(LOG.content().array().clone()).putInt(8, 2).array(), "format version 2");
         store.delete(key);
         assertThatThrownBy(this::verify).hasMessage("chunk " + key + " is missing");
 
@@ -155,7 +167,8 @@ class BackupFormatTest {
             assertThatThrownBy(running::check).hasMessageContaining("lost its lock");
         }
         StoreLock pruning = StoreLock.acquire(store, StoreLock.PRUNE, now);
-        assertThatThrownBy(() -> StoreLock.acquire(store, StoreLock.CREATE, now)).hasMessageContaining("a backup prune is running");
+        assertThatThrownBy(() -> StoreLock.acquire(store, StoreLock.CREATE, now))
+                .hasMessageContaining("a backup prune is running");
         pruning.close();
         assertThat(store.list("locks/")).isEmpty();
     }
@@ -181,10 +194,14 @@ class BackupFormatTest {
     }
 
     private void write(String id, String state) throws IOException {
-        BackupManifest.Builder manifest = BackupManifest.newBuilder().setId(id).setStartedMs(1).setFinishedMs(2);
+        BackupManifest.Builder manifest =
+                BackupManifest.newBuilder().setId(id).setStartedMs(1).setFinishedMs(2);
         manifest.getClusterBuilder().setId("cluster-a").setFeatureLevel(3);
         manifest.addTopicsBuilder().setUid(7).setName("orders").setPartitions(2);
-        manifest.addPartitionsBuilder().setPoint(POINT).addState(put(FORMAT.state(ByteString.copyFromUtf8(state)))).addLog(put(LOG));
+        manifest.addPartitionsBuilder()
+                .setPoint(POINT)
+                .addState(put(FORMAT.state(ByteString.copyFromUtf8(state))))
+                .addLog(put(LOG));
         store.put("backups/" + id, ManifestFormat.encode(manifest.build()));
     }
 

@@ -1,0 +1,156 @@
+package io.raftmq.chaos.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.workload.Topics;
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.backup.BackupStore;
+import io.raftmq.client.cli.backup.S3Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup runbook against a real S3 server, SeaweedFS, on loopback. */
+class BackupS3IT {
+    private static final Path WEED =
+            Path.of(System.getenv().getOrDefault("RAFTMQ_SEAWEEDFS", "/tmp/raftmq-seaweedfs"), "bin/weed");
+    private static final String STORE = "s3://backups/raftmq";
+    private static final List<String> KEYS = List.of("test-key", "test-secret");
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path dir;
+
+    @Test
+    void aDeletedTopicReturnsFromS3() throws Exception {
+        assumeTrue(Files.isExecutable(WEED), WEED + " is missing; .ci/run shows how to install SeaweedFS");
+        ProcessCluster cluster = ProcessCluster.of(dir.resolve("cluster"), 1);
+        int base = cluster.layout().node(1).clientPort() + 30; // the unused end of the cluster's range
+        String endpoint = "http://127.0.0.1:" + (base + 1);
+        Path keys = Files.write(dir.resolve("keys"), KEYS);
+        Runbook runbook = new Runbook(
+                "backup.md",
+                Map.of(
+                        "/backups/raftmq",
+                        STORE,
+                        "https://s3.example.com",
+                        endpoint,
+                        "/etc/raftmq/s3-keys",
+                        keys.toString()));
+        String server = "--s3-endpoint=" + endpoint;
+        String login = "--s3-keys-file=" + keys;
+        byte[] body = new byte[3 << 20];
+        new Random(1).nextBytes(body);
+        Process weed = startSeaweed(base);
+        try (cluster) {
+            cluster.start();
+            String at = "--bootstrap=" + cluster.bootstrap();
+            BackupStore store = new S3Store(STORE, endpoint, "us-east-1", () -> KEYS, Duration.ofSeconds(30));
+            awaitBucket(store);
+            try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
+                    Producer producer =
+                            client.producer(ProducerOptions.builder().build())) {
+                Topics.create(client, "orders", 1);
+                for (int i = 0; i < 2; i++) {
+                    producer.send(Message.of("orders", body));
+                    runbook.run("backup create s3:", at).ok();
+                }
+                assertThat(runbook.run("backup prune", server, login).ok()).contains("deleted 1 backups and 1 chunks");
+                assertThat(store.list("locks/")).isEmpty();
+                assertThat(store.get("absent", 1)).isNull();
+
+                client.admin().deleteTopic("orders");
+                runbook.run("restore /backups/raftmq --topic", at, server, login)
+                        .ok();
+                for (int offset = 0; offset < 2; offset++) {
+                    assertThat(client.admin()
+                                    .message(new TopicPartition("orders-restored", 0), offset)
+                                    .orElseThrow()
+                                    .body())
+                            .isEqualTo(body);
+                }
+
+                Files.write(keys, List.of("test-key", "not-the-secret"));
+                assertThat(runbook.run("backup list", server, login).err())
+                        .contains("HTTP 403")
+                        .doesNotContain("not-the-secret");
+                weed.destroyForcibly().waitFor();
+                Runbook.Result down = runbook.run("backup create s3:", at);
+                assertThat(down.exit()).isEqualTo(1);
+                assertThat(down.err()).contains("cannot write", STORE, "refused");
+                assertThat(producer.send(Message.of("orders-restored", new byte[1]))
+                                .offset())
+                        .isEqualTo(2);
+            }
+        } finally {
+            weed.destroyForcibly().waitFor();
+        }
+    }
+
+    /** SeaweedFS creates the bucket with an administrator's first write. */
+    private static void awaitBucket(BackupStore store) {
+        String[] last = {""};
+        Deadline.await(
+                PATIENCE,
+                () -> {
+                    try {
+                        store.put("probe", new byte[1 << 10]);
+                        return true;
+                    } catch (IOException e) {
+                        last[0] = e.getMessage();
+                        return false;
+                    }
+                },
+                () -> "SeaweedFS accepts writes: " + last[0]);
+    }
+
+    private Process startSeaweed(int base) throws IOException {
+        Path data = Files.createDirectory(dir.resolve("weed"));
+        Path users = Files.writeString(dir.resolve("s3.json"), """
+                {"identities": [{"name": "test", "actions": ["Admin"],
+                  "credentials": [{"accessKey": "test-key", "secretKey": "test-secret"}]}]}
+                """);
+        List<String> command = new ArrayList<>(List.of(
+                WEED.toString(),
+                "server",
+                "-dir=" + data,
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.electionTimeout=200ms",
+                "-master.heartbeatInterval=50ms",
+                "-master.volumeSizeLimitMB=64",
+                "-volume.max=32",
+                "-s3",
+                "-s3.config=" + users,
+                "-s3.port.iceberg=0",
+                "-filer.localSocket=" + data.resolve("f.sock"),
+                "-s3.localSocket=" + data.resolve("s.sock")));
+        int port = base;
+        for (String service : List.of("s3", "master", "volume", "filer")) {
+            port++;
+            command.add("-" + service + ".port=" + port);
+            command.add("-" + service + ".port.grpc=" + (port + 10));
+        }
+        return new ProcessBuilder(command)
+                .directory(data.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("weed.log").toFile())
+                .start();
+    }
+}
