@@ -11,6 +11,8 @@ import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.http.Router;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
+import io.raftmq.broker.recovery.FenceWatch;
+import io.raftmq.broker.recovery.RecoveryFiles;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.record.UnreadableRecordException;
 import io.raftmq.store.FaultHandler;
@@ -67,6 +69,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             DataDirectory directory =
                     closing.add(DataDirectory.open(config.dataDir(), config.nodeId(), UUID.randomUUID()));
+            new RecoveryFiles(config.dataDir()).checkStartable();
             startIn(directory);
         } catch (IdentityException e) {
             throw new StartException(StartException.DATA_DIRECTORY, String.valueOf(e.getMessage()), e);
@@ -156,7 +159,10 @@ public final class BrokerNode implements AutoCloseable {
             http = closing.add(new HttpPort(config, network.access(), entry::waitsFor));
         }
         entry.enter();
+        String clusterId = directory.identity().clusterId();
+        network.links().joined(clusterId);
         NodeAssembly.Storage storage = assembly.openStorage(network, faults);
+        new FenceWatch(config, clusterId, storage.meta(), network.links(), stopNode).start(storage.timer());
         NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
         view = hosting.view();
         if (http != null) {

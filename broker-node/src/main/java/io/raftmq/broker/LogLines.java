@@ -29,6 +29,14 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
         });
     }
 
+    /** As {@link #configure}, for a command that prints its results: without a log file it logs nothing. */
+    static void configureForTool(LoadedConfig loaded) {
+        configure(loaded);
+        if (loaded.config().logFile().isEmpty()) {
+            System.setProperty("RAFTMQ_LOG_LEVEL", "OFF");
+        }
+    }
+
     /** Whether this user can write to the file. Does not make it: who checks may be another user than the node. */
     static boolean canWrite(Path file) {
         if (Files.exists(file)) {

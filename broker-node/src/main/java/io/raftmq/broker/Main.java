@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         description = "A node of a RaftMQ cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
-        subcommands = {ServerCommand.class, StandaloneCommand.class})
+        subcommands = {ServerCommand.class, StandaloneCommand.class, RecoverCommand.class})
 public final class Main implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli before run()

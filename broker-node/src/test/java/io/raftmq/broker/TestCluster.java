@@ -109,6 +109,11 @@ final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(id));
     }
 
+    /** What a configuration file of the node would hold. */
+    Map<String, String> settings(int id) {
+        return Map.copyOf(settings.get(id));
+    }
+
     Path directory(int id) {
         return dir.resolve("n" + id);
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Session {
     private boolean began;
+    private boolean fenced;
     private @Nullable ServerSide login;
     private volatile @Nullable Principal principal;
 
@@ -33,6 +34,15 @@ public final class Session {
 
     Access.@Nullable Mode listenerMode() {
         return listenerMode;
+    }
+
+    /** The caller is a node from which a recovery has separated this one. */
+    public void fence() {
+        fenced = true;
+    }
+
+    public boolean isFenced() {
+        return fenced;
     }
 
     /** Whether nobody has tried to log in yet: it is done once. */

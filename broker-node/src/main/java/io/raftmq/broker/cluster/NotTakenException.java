@@ -4,6 +4,10 @@ package io.raftmq.broker.cluster;
 public final class NotTakenException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    public NotTakenException(String message) {
+        super(message);
+    }
+
     NotTakenException(String message, Throwable cause) {
         super(message, cause);
     }

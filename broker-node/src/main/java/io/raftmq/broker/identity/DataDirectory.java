@@ -115,6 +115,21 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Moves a member to the cluster that a recovery has made of its own; synced to the disk when this returns. */
+    public void continueAs(String clusterId) throws IdentityException {
+        identity = identity.asMember(clusterId, identity.incarnation(), identity.founders());
+        try {
+            write();
+        } catch (IOException e) {
+            throw new IdentityException("the identity cannot be written to " + path + ": " + e, e);
+        }
+    }
+
+    /** Whether a node has ever used the directory. */
+    public static boolean exists(Path path) {
+        return Files.exists(path.resolve(FILE));
+    }
+
     @Override
     public void close() {
         lock.close();

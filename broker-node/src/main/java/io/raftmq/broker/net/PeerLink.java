@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,7 @@ final class PeerLink {
     private final PortTls tls;
     private final EventLoop loop;
     private final EventLoops loops;
-    private final HandshakeRequest introduction;
+    private final Supplier<HandshakeRequest> introduction;
     private final NodeLogin login;
     private final Map<Integer, Pending<?>> pending = new HashMap<>();
     private final List<Pending<?>> whenConnected = new ArrayList<>();
@@ -90,7 +91,12 @@ final class PeerLink {
      * @param introduction tells the other side that a node is calling
      * @param login proves it
      */
-    PeerLink(InetSocketAddress target, PortTls tls, EventLoops loops, HandshakeRequest introduction, NodeLogin login) {
+    PeerLink(
+            InetSocketAddress target,
+            PortTls tls,
+            EventLoops loops,
+            Supplier<HandshakeRequest> introduction,
+            NodeLogin login) {
         this.target = target;
         this.tls = tls;
         this.loop = loops.next();
@@ -202,7 +208,7 @@ final class PeerLink {
     }
 
     private void introduce(Channel to) {
-        to.writeAndFlush(OutboundFrame.oneWay(ApiKey.HANDSHAKE, introduction, null));
+        to.writeAndFlush(OutboundFrame.oneWay(ApiKey.HANDSHAKE, introduction.get(), null));
         var unused = login.with(target.getHostString() + ":" + target.getPort(), message -> {
                     Pending<AuthenticateResponse> asked = new Pending<>(
                             ApiKey.AUTHENTICATE, message, null, frame -> frame.header(AuthenticateResponse.parser()));

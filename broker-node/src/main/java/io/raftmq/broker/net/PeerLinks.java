@@ -22,6 +22,7 @@ public final class PeerLinks implements AutoCloseable {
     private final PortTls tls;
     private final HandshakeRequest introduction;
     private final NodeLogin login;
+    private volatile String clusterId = "";
     private final Map<Key, PeerLink> links = new ConcurrentHashMap<>();
 
     /** Links without a login. */
@@ -44,6 +45,16 @@ public final class PeerLinks implements AutoCloseable {
                 .setClientId(NODE_CLIENT_ID + nodeId)
                 .setSoftware("raftmq-broker")
                 .build();
+    }
+
+    /** Connections made from now on name this node's cluster. */
+    public void joined(String cluster) {
+        clusterId = cluster;
+    }
+
+    /** The handshake that begins a connection. */
+    public HandshakeRequest introduction() {
+        return introduction.toBuilder().setClusterId(clusterId).build();
     }
 
     /**
@@ -78,7 +89,8 @@ public final class PeerLinks implements AutoCloseable {
         return links.computeIfAbsent(
                 new Key(host, port, number),
                 // The host name is resolved each time the link connects.
-                key -> new PeerLink(InetSocketAddress.createUnresolved(host, port), tls, loops, introduction, login));
+                key -> new PeerLink(
+                        InetSocketAddress.createUnresolved(host, port), tls, loops, this::introduction, login));
     }
 
     private record Key(String host, int port, int number) {}

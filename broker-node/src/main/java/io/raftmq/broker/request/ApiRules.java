@@ -118,7 +118,8 @@ final class ApiRules {
                 ApiKey.NODE_HEARTBEAT,
                 ApiKey.REPORT_PARTITIONS,
                 ApiKey.FORWARD,
-                ApiKey.GATEWAY);
+                ApiKey.GATEWAY,
+                ApiKey.RECOVER);
     }
 
     private ApiRules() {}

@@ -73,6 +73,10 @@ public final class Dispatcher implements RequestHandler {
                     "unknown API " + call.apiId() + "; this broker may be older than the client");
             return;
         }
+        if (call.caller().session().isFenced() && api != ApiKey.HANDSHAKE && api != ApiKey.AUTHENTICATE) {
+            call.fail(ErrorCode.FENCED, "a recovery from a lost majority has separated the calling node from this one");
+            return;
+        }
         if (api.isBetweenNodes() && !isNode.test(call.caller().address())) {
             call.fail(Failures.of(
                     ErrorCode.NOT_READY,

@@ -79,6 +79,7 @@ final class HttpVerbsTest {
             migrate     = runs for hours as a client of another cluster
             server      = starts a process
             standalone  = starts a process
+            recover     = works on stopped nodes
             bench       = generates load, which must not come from the node that it measures
             """);
 

@@ -22,6 +22,7 @@ import io.raftmq.client.wire.proto.RaftmqForward;
 import io.raftmq.client.wire.proto.RaftmqGateway;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
+import io.raftmq.client.wire.proto.RaftmqRecovery;
 import io.raftmq.client.wire.proto.RaftmqRetry;
 import io.raftmq.client.wire.proto.RaftmqScrub;
 import io.raftmq.client.wire.proto.RaftmqStats;
@@ -63,6 +64,7 @@ final class ProtobufSamples {
                         RaftmqModes.getDescriptor(),
                         RaftmqRetry.getDescriptor(),
                         RaftmqScrub.getDescriptor(),
+                        RaftmqRecovery.getDescriptor(),
                         RaftmqForward.getDescriptor(),
                         RaftmqGateway.getDescriptor(),
                         RaftmqStats.getDescriptor(),

@@ -15,6 +15,7 @@ final class Commands {
         BY_NAME.put("help", HelpCommand.class);
         BY_NAME.put("server", ServerCommand.class);
         BY_NAME.put("standalone", StandaloneCommand.class);
+        BY_NAME.put("recover", RecoverCommand.class);
         BY_NAME.put("cluster", ClusterCommand.class);
         BY_NAME.put("topic", TopicCommand.class);
         BY_NAME.put("group", GroupCommand.class);

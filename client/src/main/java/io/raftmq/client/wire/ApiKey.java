@@ -79,7 +79,8 @@ public enum ApiKey {
     NODE_HEARTBEAT(102),
     REPORT_PARTITIONS(103),
     FORWARD(104),
-    GATEWAY(105);
+    GATEWAY(105),
+    RECOVER(106);
 
     private static final ApiKey[] BY_ID = new ApiKey[256];
 
@@ -123,7 +124,7 @@ public enum ApiKey {
             ALTER_CLUSTER);
 
     private static final Set<ApiKey> BETWEEN_NODES =
-            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD, GATEWAY);
+            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD, GATEWAY, RECOVER);
 
     private static final Set<ApiKey> FOR_PARTITION_LEADER = EnumSet.of(
             PRODUCE,

@@ -61,7 +61,7 @@ public record Partition(
      * its own last report ({@link #shows}): an older image would have it undo what it has just done.
      */
     public Set<PeerAddress> goalVoters() {
-        return peers(goal());
+        return peers(goal().stream().filter(replica -> !replica.isVacancy()).toList());
     }
 
     /** The voters as last reported. */

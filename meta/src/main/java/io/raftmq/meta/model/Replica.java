@@ -11,4 +11,15 @@ import io.raftmq.store.PeerAddress;
 public record Replica(int node, PeerAddress peer) {
     /** Stands for the id of a node that is not in the cluster. */
     public static final int UNKNOWN_NODE = -1;
+
+    private static final String VACANT = "(vacant)";
+
+    /** A target that stands for a replica lost in a recovery, until a node is found for it. {@code slot} tells them apart. */
+    public static Replica vacancy(int slot) {
+        return new Replica(UNKNOWN_NODE, new PeerAddress(VACANT, 1, slot));
+    }
+
+    public boolean isVacancy() {
+        return node == UNKNOWN_NODE && peer.host().equals(VACANT);
+    }
 }

@@ -230,9 +230,10 @@ public final class Repair {
     }
 
     static boolean isLost(MetadataImage image, Replica replica) {
-        return image.node(replica.node())
-                .map(node -> !node.peer().equals(replica.peer()))
-                .orElse(true);
+        return !replica.isVacancy()
+                && image.node(replica.node())
+                        .map(node -> !node.peer().equals(replica.peer()))
+                        .orElse(true);
     }
 
     /** What a node that is away lacks waits for it: begun now, it would all be copied at once when the node is back. */

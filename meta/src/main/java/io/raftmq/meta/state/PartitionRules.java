@@ -19,6 +19,7 @@ import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Rebuild;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.placement.ReplicaCapacity;
+import io.raftmq.meta.placement.Vacancies;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionTargeted;
@@ -112,10 +113,12 @@ final class PartitionRules {
 
     /** The moves that the state of the nodes asks for. */
     static List<MetaRecord> repairs(MetadataImage image, NodeReports reports, int lostAtATime, int draining) {
-        return Repair.moves(image, reports, lostAtATime, draining).stream()
-                .map(move -> targeted(move.group(), move.targets(), move.rebuilding())
-                        .build())
-                .toList();
+        List<Repair.Move> moves = Repair.moves(image, reports, lostAtATime, draining);
+        return (moves.isEmpty() ? Vacancies.moves(image, reports, lostAtATime) : moves)
+                .stream()
+                        .map(move -> targeted(move.group(), move.targets(), move.rebuilding())
+                                .build())
+                        .toList();
     }
 
     /** What damaged replicas ask for. */

@@ -73,13 +73,7 @@ public final class GroupHost implements AutoCloseable {
             Directories.createDurably(options.directory().resolve("incoming"));
             CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
             opened.add(commitLog);
-            StateStore state = StateStore.open(
-                    new StateOptions(
-                            options.directory().resolve("state"),
-                            options.state().cacheBytes(),
-                            options.state().writeBufferBytes()),
-                    faults,
-                    commitLog::sync);
+            StateStore state = StateStore.open(stateOptions(options), faults, commitLog::sync);
             opened.add(state);
             state.erasing().forEach(id -> erase(id, commitLog, state));
             RaftTransport transport = RaftTransport.open(options.transport(), loops);
@@ -106,6 +100,13 @@ public final class GroupHost implements AutoCloseable {
             closeAll(opened);
             throw e;
         }
+    }
+
+    static StateOptions stateOptions(RaftStoreOptions options) {
+        return new StateOptions(
+                options.directory().resolve("state"),
+                options.state().cacheBytes(),
+                options.state().writeBufferBytes());
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#start}. */
@@ -145,6 +146,10 @@ public final class GroupHost implements AutoCloseable {
             HostedGroup running = groups.get(id);
             if (running != null) {
                 running.stop();
+            }
+            if (SetAsideMark.isOn(resources.state(), id)) {
+                LOG.warn("{}: not erased: {}", id, SetAsideMark.REASON);
+                return id;
             }
             resources.state().beginErase(id);
             erase(id, resources.commitLog(), resources.state());
@@ -190,6 +195,7 @@ public final class GroupHost implements AutoCloseable {
         Set<GroupId> local = new HashSet<>(resources.state().groups());
         local.addAll(resources.commitLog().groups());
         local.addAll(resources.commitLog().votes().groups());
+        local.removeIf(id -> SetAsideMark.isOn(resources.state(), id));
         return local;
     }
 
@@ -282,9 +288,10 @@ public final class GroupHost implements AutoCloseable {
     private HostedGroup make(GroupOptions options, GroupListener listener) {
         GroupId id = options.id();
         Runnable onStop = () -> groups.remove(id);
-        boolean corrupt = true;
-        Optional<String> damage =
-                StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
+        boolean corrupt = !SetAsideMark.isOn(resources.state(), id); // a corrupt replica would be rebuilt
+        Optional<String> damage = !corrupt
+                ? Optional.of(SetAsideMark.REASON)
+                : StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
         if (damage.isEmpty()) {
             SnapshotMark mark = SnapshotMark.read(resources.state(), id);
             damage = StartCheck.contradiction(
@@ -326,7 +333,7 @@ public final class GroupHost implements AutoCloseable {
     }
 
     /** The vote goes last but one: as long as the note of the erasure stands, it is finished at the next open. */
-    private static void erase(GroupId id, CommitLog commitLog, StateStore state) {
+    static void erase(GroupId id, CommitLog commitLog, StateStore state) {
         commitLog.erase(id);
         commitLog.release(id);
         commitLog.votes().erase(id);

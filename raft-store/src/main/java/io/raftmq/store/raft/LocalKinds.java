@@ -14,5 +14,8 @@ final class LocalKinds {
     /** The {@link QuarantineMark}, under index 0. */
     static final byte QUARANTINE = 4;
 
+    /** The {@link SetAsideMark}, under index 0. */
+    static final byte SET_ASIDE = 5;
+
     private LocalKinds() {}
 }

@@ -115,7 +115,7 @@ public final class RaftStore implements AutoCloseable {
         return host.takeImported();
     }
 
-    /** Every group that has a log, votes or state on this node's disk, whether it runs or not. */
+    /** Every group that has a log, votes or state on this node's disk, whether it runs or not, unless a recovery set it aside. */
     public Set<GroupId> localGroups() {
         return host.localGroups();
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.session;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.identity.ClusterLineage;
 import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -35,6 +36,9 @@ final class HandshakeHandler implements ApiHandler {
             call.caller().markFromNode();
         }
         Identity own = identity.get();
+        if (ClusterLineage.areSeparated(request.getClusterId(), own.clusterId())) {
+            call.caller().session().fence();
+        }
         call.answer(HandshakeResponse.newBuilder()
                 .setClusterId(own.clusterId())
                 .setNodeId(own.nodeId())

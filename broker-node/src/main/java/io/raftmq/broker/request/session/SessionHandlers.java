@@ -7,6 +7,7 @@ import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.Build;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import java.util.Map;
@@ -29,6 +30,12 @@ public final class SessionHandlers {
         table.put(ApiKey.PING, SessionHandlers::ping);
         table.put(ApiKey.AUTHENTICATE, new AuthenticateHandler(access));
         table.put(ApiKey.INQUIRE, new InquireHandler(identity));
+        table.put(
+                ApiKey.RECOVER,
+                call -> call.fail(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "node " + config.nodeId()
+                                + " is not waiting for a recovery: stop it, and run raftmq recover --wait there"));
     }
 
     private static void ping(Call call) {

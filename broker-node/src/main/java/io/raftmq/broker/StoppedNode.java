@@ -1,0 +1,114 @@
+package io.raftmq.broker;
+
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.identity.DataDirectory;
+import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.identity.IdentityException;
+import io.raftmq.broker.recovery.Coordinator;
+import io.raftmq.broker.recovery.LocalSurvivor;
+import io.raftmq.broker.recovery.RecoveryException;
+import io.raftmq.broker.recovery.RecoveryFiles;
+import io.raftmq.broker.recovery.RemoteSurvivor;
+import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.broker.recovery.SurvivorHandler;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.meta.model.Endpoint;
+import io.raftmq.store.FaultHandler;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.StoppedStore;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+
+/** A stopped node's data directory, store and client port, opened for a recovery. It starts no Raft group and serves no client. */
+final class StoppedNode implements Coordinator.Network, AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+
+    private final BrokerConfig config;
+    private final ClosingOrder closing = new ClosingOrder();
+    private final LocalSurvivor survivor;
+    private final NodeAssembly.Network network;
+
+    /** @param beforeWrite see {@link LocalSurvivor} */
+    StoppedNode(BrokerConfig config, FaultHandler faults, Runnable beforeWrite) throws IdentityException, IOException {
+        this.config = config;
+        RecoveryFiles files = new RecoveryFiles(config.dataDir());
+        if (files.isFenced()) {
+            throw new RecoveryException(files.fencedMessage());
+        }
+        boolean opened = false;
+        try {
+            DataDirectory directory = openMember();
+            Identity identity = directory.identity();
+            PeerAddress self = new PeerAddress(config.advertisedHost(), config.raftPort(), identity.incarnation());
+            StoppedStore store = closing.add(StoppedStore.open(
+                    Startup.storeOptions(config, directory.openStore(), identity, self, UnaryOperator.identity()),
+                    faults));
+            survivor = new LocalSurvivor(directory, files, store, beforeWrite);
+            network = new NodeAssembly(config, new LiveSettings(config), directory, closing).openNetwork();
+            opened = true;
+        } finally {
+            if (!opened) {
+                closing.close();
+            }
+        }
+    }
+
+    private DataDirectory openMember() throws IdentityException {
+        if (DataDirectory.exists(config.dataDir())) {
+            DataDirectory directory =
+                    closing.add(DataDirectory.open(config.dataDir(), config.nodeId(), UUID.randomUUID()));
+            if (directory.identity().isMember()) {
+                return directory;
+            }
+        }
+        throw new RecoveryException(config.dataDir() + " holds no data of a cluster: check data.dir, or name node "
+                + config.nodeId() + " as lost and run the command on a survivor");
+    }
+
+    Survivor survivor() {
+        return survivor;
+    }
+
+    Coordinator coordinate(SortedSet<Integer> lost) {
+        Map<Integer, Endpoint> seeds = new TreeMap<>();
+        config.otherInitialNodes().forEach(node -> seeds.put(node.id(), new Endpoint(node.host(), node.clientPort())));
+        return new Coordinator(survivor, seeds, lost, this);
+    }
+
+    /** Follows a coordinator until it says that the recovery is over. */
+    void await(Runnable listening) throws InterruptedException {
+        survivor.image().ifPresent(network.addresses()::update);
+        SurvivorHandler handler = new SurvivorHandler();
+        network.dispatcher().serve(network.unready().wrapping(ApiKey.RECOVER, refusal -> handler));
+        listening.run();
+        handler.serve(survivor);
+    }
+
+    @Override
+    public Survivor survivorAt(Endpoint client) {
+        return new RemoteSurvivor(network.links(), client);
+    }
+
+    /** A connection suffices: a frozen process does not respond, but it has not lost its data. */
+    @Override
+    public boolean answers(Endpoint address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.close();
+    }
+}

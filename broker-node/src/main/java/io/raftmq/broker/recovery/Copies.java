@@ -1,0 +1,81 @@
+package io.raftmq.broker.recovery;
+
+import io.raftmq.client.wire.proto.RecoveryCopy;
+import io.raftmq.client.wire.proto.RecoverySurvey;
+import io.raftmq.client.wire.proto.RecoveryTerm;
+import io.raftmq.store.GroupId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The survivors' copies of one Raft group, by node id, and what follows from them. Pure. */
+record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
+    static final Copies NONE = new Copies(Collections.emptySortedMap());
+
+    static SortedMap<GroupId, Copies> of(Collection<RecoverySurvey> surveys) {
+        SortedMap<GroupId, Copies> groups = new TreeMap<>();
+        for (RecoverySurvey survey : surveys) {
+            for (RecoveryCopy copy : survey.getCopiesList()) {
+                groups.computeIfAbsent(
+                                new GroupId(copy.getTopicUid(), copy.getPartition()), id -> new Copies(new TreeMap<>()))
+                        .byNode()
+                        .put(survey.getNodeId(), copy);
+            }
+        }
+        return groups;
+    }
+
+    RecoveryCopy on(int node) {
+        return Objects.requireNonNull(byNode.get(node));
+    }
+
+    List<Integer> nodes(Predicate<RecoveryCopy> which) {
+        return byNode.keySet().stream().filter(node -> which.test(on(node))).toList();
+    }
+
+    static boolean isUsable(RecoveryCopy copy) {
+        return copy.getUnusable().isEmpty();
+    }
+
+    /** The usable copy that has applied most: up to there the history is certain. */
+    Optional<RecoveryCopy> mostApplied() {
+        return byNode.values().stream()
+                .filter(Copies::isUsable)
+                .max(Comparator.comparingLong(RecoveryCopy::getAppliedIndex));
+    }
+
+    /**
+     * The node whose log continues: the most up to date by Raft's rule, among those that have every entry known to be committed.
+     * In a minority the first does not imply the second: a deposed leader's entry may have a higher term than the committed one.
+     */
+    Optional<Integer> source() {
+        return mostApplied()
+                .flatMap(certain -> nodes(copy -> isUsable(copy) && contains(copy, certain)).stream()
+                        .max(Comparator.comparingLong((Integer node) -> on(node).getLastTerm())
+                                .thenComparingLong(node -> on(node).getLastIndex())
+                                .thenComparing(node -> on(node).getMember())));
+    }
+
+    long highestTerm() {
+        return byNode.values().stream()
+                .mapToLong(RecoveryCopy::getHighestTerm)
+                .max()
+                .orElse(0);
+    }
+
+    private static boolean contains(RecoveryCopy copy, RecoveryCopy certain) {
+        long term = -1;
+        for (RecoveryTerm run : copy.getTermsList()) {
+            if (run.getFirstIndex() <= certain.getAppliedIndex()) {
+                term = run.getTerm();
+            }
+        }
+        return copy.getLastIndex() >= certain.getAppliedIndex() && term == certain.getAppliedTerm();
+    }
+}

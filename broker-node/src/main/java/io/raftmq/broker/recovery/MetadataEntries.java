@@ -1,0 +1,91 @@
+package io.raftmq.broker.recovery;
+
+import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Replica;
+import io.raftmq.meta.proto.ClusterFormed;
+import io.raftmq.meta.proto.MetaEntry;
+import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.proto.NodeRemoved;
+import io.raftmq.meta.proto.PartitionReported;
+import io.raftmq.meta.proto.PartitionTargeted;
+import io.raftmq.meta.proto.ReplicaValue;
+import io.raftmq.meta.record.EntryCodec;
+import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.state.NumberJumps;
+import io.raftmq.store.GroupId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** The entries that bring the metadata in line with a plan. Pure. */
+final class MetadataEntries {
+    private static final int RECORDS_PER_ENTRY = 1_000;
+
+    private MetadataEntries() {}
+
+    /**
+     * @param image the metadata at the end of the surviving log
+     * @param firstIndex the Raft index of the first entry; the others follow it
+     */
+    static List<ByteBuffer> of(RecoveryPlan plan, MetadataImage image, long firstIndex) {
+        List<MetaRecord> records = records(plan, image);
+        List<ByteBuffer> entries = new ArrayList<>();
+        for (int from = 0; from < records.size(); from += RECORDS_PER_ENTRY) {
+            entries.add(EntryCodec.encode(MetaEntry.newBuilder()
+                    .setFeatureLevel(image.featureLevel())
+                    .setBaseIndex(entries.isEmpty() ? image.index() : firstIndex + entries.size() - 1)
+                    .addAllRecords(records.subList(from, Math.min(records.size(), from + RECORDS_PER_ENTRY)))
+                    .build()));
+        }
+        return entries;
+    }
+
+    private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
+        List<MetaRecord> records = new ArrayList<>();
+        records.add(NumberJumps.record(image));
+        // Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
+        // the old.
+        UUID id = UUID.nameUUIDFromBytes(plan.getClusterId().getBytes(StandardCharsets.UTF_8));
+        records.add(MetaRecord.newBuilder()
+                .setClusterFormed(ClusterFormed.newBuilder().setClusterId(id.toString()))
+                .build());
+        for (RecoveryGroup group : plan.getGroupsList()) {
+            if (group.getSource() != 0 && group.getTopicUid() != GroupId.METADATA.topicUid()) {
+                records.add(MetaRecord.newBuilder()
+                        .setPartitionReported(PartitionReported.newBuilder()
+                                .setUid(group.getTopicUid())
+                                .setPartition(group.getPartition())
+                                .setLeader(group.getSource())
+                                .setTerm(group.getTerm())
+                                .addAllVoters(replicas(group.getVotersList(), image)))
+                        .build());
+                records.add(MetaRecord.newBuilder()
+                        .setPartitionTargeted(PartitionTargeted.newBuilder()
+                                .setUid(group.getTopicUid())
+                                .setPartition(group.getPartition())
+                                .addAllReplicas(replicas(group.getTargetsList(), image)))
+                        .build());
+            }
+        }
+        plan.getLostNodesList()
+                .forEach(node -> records.add(MetaRecord.newBuilder()
+                        .setNodeRemoved(NodeRemoved.newBuilder().setId(node))
+                        .build()));
+        return records;
+    }
+
+    private static List<ReplicaValue> replicas(List<Integer> nodes, MetadataImage image) {
+        List<Replica> replicas = new ArrayList<>();
+        for (int node : nodes) {
+            replicas.add(
+                    node == Replica.UNKNOWN_NODE
+                            ? Replica.vacancy(replicas.size())
+                            : image.node(node).orElseThrow().replica());
+        }
+        return NodeValues.ofAll(replicas);
+    }
+}

@@ -1,0 +1,109 @@
+package io.raftmq.broker.recovery;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryOutcome;
+import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.client.wire.proto.RecoverySurvivor;
+import io.raftmq.store.GroupId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** A plan as the operator sees it, before it is carried out and afterwards. */
+public final class RecoveryReport {
+    private static final String ROW = "%-32s %-9s %-10s %-6s %-20s %-24s %s%n";
+
+    private static final Map<RecoveryOutcome, String> MEANINGS = new EnumMap<>(Map.of(
+            RecoveryOutcome.RECOVERY_COMPLETE,
+            "a majority survived, so nothing that was acknowledged is lost.",
+            RecoveryOutcome.RECOVERY_UNCERTAIN,
+            "everything up to the certain offset and before the certain time is kept. Later sends may be lost and their offsets"
+                    + " used again; later acks, commits, transaction decisions and metadata changes may be undone.",
+            RecoveryOutcome.RECOVERY_EMPTY,
+            "no usable copy survived. The partition starts again at offset 0; this needs --allow-empty.",
+            RecoveryOutcome.RECOVERY_OFFLINE,
+            "every survivor's copy is unusable, or a restore was not finished. The partition stays unavailable until its topic is deleted.",
+            RecoveryOutcome.RECOVERY_FORGOTTEN,
+            "the surviving metadata does not know this partition. Its data stays on disk for raftmq dump."));
+
+    private RecoveryReport() {}
+
+    public static String text(RecoveryPlan plan) {
+        StringBuilder text = new StringBuilder();
+        text.append("lost nodes: %s; surviving nodes: %s%n".formatted(plan.getLostNodesList(), survivors(plan)));
+        text.append(
+                ROW.formatted("TOPIC", "PARTITION", "OUTCOME", "FROM", "LAST CERTAIN OFFSET", "CERTAIN TIME", "NOTES"));
+        Set<RecoveryOutcome> outcomes = EnumSet.noneOf(RecoveryOutcome.class);
+        for (RecoveryGroup group : plan.getGroupsList()) {
+            outcomes.add(group.getOutcome());
+            text.append(ROW.formatted(
+                    isMetadata(group) ? "(metadata)" : name(group),
+                    isMetadata(group) ? "-" : group.getPartition(),
+                    outcome(group.getOutcome()),
+                    group.getSource() == 0 ? "-" : group.getSource(),
+                    group.getCertainEndOffset() == 0 ? "-" : group.getCertainEndOffset() - 1,
+                    group.getCertainTimeMs() == 0 ? "-" : Instant.ofEpochMilli(group.getCertainTimeMs()),
+                    notes(group)));
+        }
+        outcomes.forEach(outcome -> text.append("%s: %s%n".formatted(outcome(outcome), MEANINGS.get(outcome))));
+        return text.toString();
+    }
+
+    public static ObjectNode json(RecoveryPlan plan) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        plan.getLostNodesList().forEach(json.putArray("lostNodes")::add);
+        survivors(plan).forEach(json.putArray("survivors")::add);
+        ArrayNode partitions = json.putArray("partitions");
+        for (RecoveryGroup group : plan.getGroupsList()) {
+            ObjectNode row = isMetadata(group)
+                    ? json.putObject("metadata")
+                    : partitions
+                            .addObject()
+                            .put("topic", name(group))
+                            .put("topicUid", group.getTopicUid())
+                            .put("partition", group.getPartition())
+                            .put("lastCertainOffset", group.getCertainEndOffset() - 1)
+                            .put("certainTimeMs", group.getCertainTimeMs());
+            row.put("outcome", outcome(group.getOutcome()))
+                    .put("fromNode", group.getSource() == 0 ? -1 : group.getSource())
+                    .put("laterEntriesKept", group.getLaterEntries());
+            group.getSetAsideList().forEach(row.putArray("setAsideOn")::add);
+        }
+        return json;
+    }
+
+    private static List<Integer> survivors(RecoveryPlan plan) {
+        return plan.getSurvivorsList().stream().map(RecoverySurvivor::getNodeId).toList();
+    }
+
+    private static boolean isMetadata(RecoveryGroup group) {
+        return group.getTopicUid() == GroupId.METADATA.topicUid();
+    }
+
+    private static String name(RecoveryGroup group) {
+        return group.getTopic().isEmpty() ? "(uid " + group.getTopicUid() + ")" : group.getTopic();
+    }
+
+    private static String outcome(RecoveryOutcome outcome) {
+        return outcome.name().replace("RECOVERY_", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static String notes(RecoveryGroup group) {
+        List<String> notes = new ArrayList<>();
+        if (group.getLaterEntries() > 0) {
+            notes.add(group.getLaterEntries() + " later log entries are kept");
+        }
+        if (group.getSetAsideCount() > 0) {
+            notes.add("set aside on nodes " + group.getSetAsideList());
+        }
+        return String.join("; ", notes);
+    }
+}

@@ -1,0 +1,221 @@
+package io.raftmq.store.raft;
+
+import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.FaultHandler;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.GroupState;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.state.StateStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * A node's store while none of its groups runs, for a recovery from a lost majority. Its changes bypass Raft: they are safe only
+ * if the replicas that do not get them can never talk to those that do. Each can be repeated, and is durable after {@link #sync}.
+ * Not thread-safe.
+ */
+public final class StoppedStore implements AutoCloseable {
+    private final CommitLog commitLog;
+    private final StateStore state;
+
+    private StoppedStore(CommitLog commitLog, StateStore state) {
+        this.commitLog = commitLog;
+        this.state = state;
+    }
+
+    /** Does what a node's start does to the files: cuts a torn write, and finishes erasures that a crash interrupted. */
+    public static StoppedStore open(RaftStoreOptions options, FaultHandler faults) {
+        CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
+        StateStore state;
+        try {
+            state = StateStore.open(GroupHost.stateOptions(options), faults, commitLog::sync);
+        } catch (RuntimeException e) {
+            commitLog.close();
+            throw e;
+        }
+        StoppedStore store = new StoppedStore(commitLog, state);
+        try {
+            state.waitNoMore();
+            state.erasing().forEach(id -> GroupHost.erase(id, commitLog, state));
+            return store;
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    /** The groups that have entries or state here, or had them before they were corrupted. */
+    public SortedSet<GroupId> groups() {
+        SortedSet<GroupId> groups = new TreeSet<>(state.groups());
+        groups.addAll(commitLog.groups());
+        groups.addAll(commitLog.votes().groups());
+        groups.removeIf(id -> StartCheck.damage(id, commitLog).isEmpty()
+                && commitLog.group(id).lastIndex() == 0
+                && state.group(id).appliedIndex() == 0);
+        return groups;
+    }
+
+    public GroupState state(GroupId id) {
+        return state.group(id);
+    }
+
+    public StoredReplica replica(GroupId id) {
+        long highestTerm = state.group(id).appliedTerm();
+        try {
+            if (!commitLog.votes().damaged(id)) {
+                highestTerm = Math.max(highestTerm, commitLog.votes().read(id).term());
+            }
+            SnapshotMark mark = SnapshotMark.read(state, id);
+            Optional<String> damage = SetAsideMark.isOn(state, id)
+                    ? Optional.of("an earlier recovery set it aside")
+                    : StartCheck.damage(id, commitLog)
+                            .or(() -> QuarantineMark.read(state, id))
+                            .or(() -> StartCheck.contradiction(state.group(id), mark, commitLog.group(id)));
+            return damage.isPresent()
+                    ? StoredReplica.unusable(damage.get(), true, highestTerm)
+                    : intact(id, mark, highestTerm);
+        } catch (DamagedEntryException | IllegalArgumentException e) {
+            return StoredReplica.unusable(String.valueOf(e.getMessage()), true, highestTerm);
+        }
+    }
+
+    private StoredReplica intact(GroupId id, SnapshotMark mark, long votedTerm) {
+        GroupLog log = commitLog.group(id);
+        GroupState applied = state.group(id);
+        if (applied.appliedIndex() > log.lastIndex()) {
+            return StoredReplica.unusable("it has a snapshot but not yet the log that belongs to it", false, votedTerm);
+        }
+        SortedMap<Long, Long> terms = new TreeMap<>(Map.of(applied.appliedIndex(), applied.appliedTerm()));
+        long lastTerm = applied.appliedTerm();
+        for (long index = applied.appliedIndex() + 1; index <= log.lastIndex(); index++) {
+            if (log.term(index) != lastTerm) {
+                lastTerm = log.term(index);
+                terms.put(index, lastTerm);
+            }
+        }
+        Optional<GroupConfiguration> latest =
+                ConfigurationHistory.load(state, id, log, mark).latest();
+        JoinPoint joined = JoinPoint.read(state, id);
+        return new StoredReplica(
+                "",
+                false,
+                joined == null || joined.isReachedBy(lastTerm, log.lastIndex()),
+                log.lastIndex(),
+                lastTerm,
+                Math.max(Math.max(votedTerm, lastTerm), joined == null ? 0 : joined.term()),
+                applied.appliedIndex(),
+                applied.appliedTerm(),
+                terms,
+                latest.map(last -> Peers.fromJraft(last.voters())).orElse(Set.of()),
+                latest.map(last -> Peers.fromJraft(last.oldVoters())).orElse(Set.of()));
+    }
+
+    /** Visits the data entries that the state has not applied, up to {@code lastIndex}, as a listener would get them. */
+    public void unapplied(GroupId id, long lastIndex, ObjLongConsumer<ByteBuffer> visitor) {
+        GroupLog log = commitLog.group(id);
+        for (long index = state.group(id).appliedIndex() + 1; index <= lastIndex; index++) {
+            LogRecord record = log.read(index);
+            if (record.kind() == LogRecord.Kind.DATA && record.payload().hasRemaining()) {
+                visitor.accept(record.payload(), index);
+            }
+        }
+    }
+
+    /** The index that {@link #continueLog} gives to the first of its payloads. */
+    public static long firstPayloadIndex(long afterIndex) {
+        return afterIndex + 2;
+    }
+
+    /**
+     * Makes this replica's log the group's history. It appends a configuration of {@code voters} and the payloads in the term
+     * before {@code term}, and the configuration again in {@code term}. So a log that has an entry of {@code term} has them all.
+     *
+     * @param afterIndex where the log ended before the first attempt
+     * @param term at least 2 above every term that the group may have seen
+     */
+    public void continueLog(
+            GroupId id, long afterIndex, long term, List<ByteBuffer> payloads, Set<PeerAddress> voters) {
+        List<LogRecord> records = new ArrayList<>();
+        records.add(configuration(afterIndex + 1, term - 1, voters));
+        for (ByteBuffer payload : payloads) {
+            records.add(new LogRecord(LogRecord.Kind.DATA, afterIndex + 1 + records.size(), term - 1, payload));
+        }
+        records.add(configuration(afterIndex + 1 + records.size(), term, voters));
+
+        GroupLog log = commitLog.group(id);
+        long written = log.lastIndex() - afterIndex;
+        if (written < 0
+                || written > records.size()
+                || (written > 0
+                        && log.term(log.lastIndex())
+                                != records.get((int) written - 1).term())) {
+            throw new IllegalStateException(
+                    id + ": the log ends at " + log.lastIndex() + ", but the plan was made for " + afterIndex);
+        }
+        if (afterIndex == 0 && commitLog.votes().damaged(id)) {
+            commitLog
+                    .votes()
+                    .erase(id); // the journal cannot rule out that the group had a vote; the new term makes it moot
+        }
+        commitLog.votes().write(id, term, "");
+        if (written < records.size()) {
+            log.appendEssential(records.subList((int) written, records.size()), false);
+        }
+    }
+
+    /**
+     * Keeps this node's replica, also one that is yet to be created, from acting on the group's old configurations: it accepts
+     * only leaders and candidates that have an entry of {@code term}, and is no candidate before it has one itself.
+     */
+    public void requireTerm(GroupId id, long term) {
+        new JoinPoint(term, 0).write(state, id);
+    }
+
+    /** The replica is never started or erased from now on. */
+    public void setAside(GroupId id) {
+        SetAsideMark.write(state, id);
+    }
+
+    /** Returns when all changes are on disk. */
+    public void sync() {
+        commitLog.sync();
+        state.flush();
+    }
+
+    @Override
+    public void close() {
+        try {
+            state.close();
+        } finally {
+            commitLog.close();
+        }
+    }
+
+    private static LogRecord configuration(long index, long term, Set<PeerAddress> voters) {
+        GroupConfiguration configuration = new GroupConfiguration(
+                index,
+                term,
+                voters.stream()
+                        .sorted(Comparator.comparing(PeerAddress::toString))
+                        .map(Peers::toJraft)
+                        .toList(),
+                List.of(),
+                List.of(),
+                List.of());
+        return new LogRecord(
+                LogRecord.Kind.CONFIGURATION, index, term, ByteBuffer.wrap(ConfigurationCodec.encode(configuration)));
+    }
+}
