@@ -1,7 +1,9 @@
 package io.raftmq.broker;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
+import io.raftmq.broker.admin.RecentLog;
 import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.config.Setting;
 import java.io.IOException;
@@ -50,6 +52,15 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
     public void start() {
         setOutputStream(target());
         super.start();
+    }
+
+    /** Debug lines may quote requests, so support archives do not get them. */
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
+            RecentLog.OF_PROCESS.add(ShareableLine.of(event));
+        }
+        super.append(event);
     }
 
     /** A node without its log file is worth more than none, and one without any log worth little. */

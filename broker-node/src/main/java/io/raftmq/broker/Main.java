@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.dump.DumpCommand;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.text.Arguments;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
         description = "A node of a RaftMQ cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
-        subcommands = {ServerCommand.class, StandaloneCommand.class, RecoverCommand.class})
+        subcommands = {ServerCommand.class, StandaloneCommand.class, RecoverCommand.class, DumpCommand.class})
 public final class Main implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli before run()

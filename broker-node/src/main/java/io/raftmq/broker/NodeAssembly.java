@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
 import io.raftmq.broker.admin.ChangeLog;
+import io.raftmq.broker.admin.DiagnosticsHandler;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.audit.AuditLog;
@@ -354,6 +355,8 @@ final class NodeAssembly {
                         peers::handle,
                         ApiKey.NODE_STATS,
                         hosting.view().stats()::handle,
+                        ApiKey.NODE_DIAGNOSTICS,
+                        new DiagnosticsHandler(hosting.view())::handle,
                         ApiKey.LIST_CLIENTS,
                         new ListClientsHandler(
                                 hosting.services(),

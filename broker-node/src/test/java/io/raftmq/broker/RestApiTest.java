@@ -311,7 +311,13 @@ class RestApiTest {
                 assertThat(degraded.call("watcher", "GET /" + list, "").text("/missingNodes/0"))
                         .isEqualTo("1");
             }
+            assertThat(degraded.call("watcher", "GET /cluster/diagnosis", "")
+                            .json()
+                            .findValuesAsText("check"))
+                    .contains("node-down");
         }
+        assertThat(api.call("watcher", "GET /cluster/diagnosis", "").text("/nodes"))
+                .isEqualTo("1");
     }
 
     @Test

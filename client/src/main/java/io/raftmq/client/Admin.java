@@ -1,5 +1,7 @@
 package io.raftmq.client;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,22 @@ public interface Admin {
      */
     default Map<Integer, String> nodeVersions() {
         throw new UnsupportedOperationException("nodeVersions");
+    }
+
+    /**
+     * Checks the cluster and its hosts. Asks every node directly and waits up to ten seconds for each, so it needs no
+     * quorum. The hosts are checked only for an administrator or a user with the observe grant.
+     */
+    default Diagnosis diagnose() {
+        throw new UnsupportedOperationException("diagnose");
+    }
+
+    /**
+     * As {@link #diagnose}, and also writes a ZIP archive for support, without secrets or message bodies. What cannot be
+     * collected is listed in the archive. Leaves the stream open.
+     */
+    default Diagnosis writeSupportBundle(OutputStream out) throws IOException {
+        throw new UnsupportedOperationException("writeSupportBundle");
     }
 
     /** Applies the non-null components of {@code change} and returns the resulting settings. */

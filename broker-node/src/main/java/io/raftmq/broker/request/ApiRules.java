@@ -96,6 +96,7 @@ final class ApiRules {
                 ApiKey.SCRUB,
                 ApiKey.LIST_CLIENTS,
                 ApiKey.NODE_STATS,
+                ApiKey.NODE_DIAGNOSTICS,
                 ApiKey.DESCRIBE_PARTITION,
                 ApiKey.DELETE_OFFSETS,
                 ApiKey.TRANSFER_LEADER,

@@ -20,6 +20,7 @@ public final class RestApi {
         FigureRoutes.addTo(api, stats);
         ClusterRoutes.addTo(api, stats);
         ConfigRoutes.addTo(api);
+        DiagnosisRoutes.addTo(api, stats);
         TopicRoutes.addTo(api);
         GroupRoutes.addTo(api);
         SendRoutes.addTo(api);

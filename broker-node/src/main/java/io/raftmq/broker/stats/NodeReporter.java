@@ -30,6 +30,7 @@ final class NodeReporter {
     private final StatsSources node;
     private final LedPartitions partitions;
     private final Certificates certificates;
+    private final HostProbe host;
     private final Map<String, IntSupplier> connections;
     private final long startedMs = System.currentTimeMillis();
     private final long startedNanos = System.nanoTime();
@@ -38,6 +39,7 @@ final class NodeReporter {
         this.certificates = certificates;
         this.node = node;
         this.connections = connections;
+        host = new HostProbe(node.store().logWrites(), startedNanos);
         partitions = new LedPartitions(node.partitions(), node.counters());
     }
 
@@ -56,6 +58,9 @@ final class NodeReporter {
                 .setHeapMaxBytes(jvm.maxMemory())
                 .setClockOffsetMs(node.store().clockOffsetMillis())
                 .setReplicas(node.partitions().all().size())
+                .setHost(host.read(System.nanoTime())
+                        .setScrubIntervalMs(
+                                node.config().storage().scrubInterval().toMillis()))
                 .setScrub(scrub(node.store().scrubber()));
         connections.forEach((protocol, count) -> report.addConnections(
                 ConnectionCount.newBuilder().setProtocol(protocol).setConnections(count.getAsInt())));

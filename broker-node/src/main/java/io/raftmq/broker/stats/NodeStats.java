@@ -21,6 +21,10 @@ public record NodeStats(Node node, NodeReport report, String missingBecause, Lis
         return !missingBecause.isEmpty();
     }
 
+    public boolean runsOlderRelease() {
+        return missingBecause.equals(ReportSource.OLDER_RELEASE);
+    }
+
     /** Client connections of all protocols. */
     public int connections() {
         return report.getConnectionsList().stream()

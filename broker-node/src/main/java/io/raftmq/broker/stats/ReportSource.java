@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Gets one node's reports, and bounds how long a dead or frozen node delays a snapshot. Thread-safe. */
 final class ReportSource {
+    static final String OLDER_RELEASE = "it runs an older version, which reports no statistics";
+
     private static final long WAIT_MS = 1_000;
     /** For a node that missed the last snapshot. Once it responds, however late, it gets the full wait again. */
     private static final long SUSPECT_WAIT_MS = 50;
@@ -55,7 +57,7 @@ final class ReportSource {
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof PeerFailureException failed) {
             return failed.failure().getCode() == ErrorCode.UNKNOWN_API.id()
-                    ? "it runs an older version, which reports no statistics"
+                    ? OLDER_RELEASE
                     : failed.failure().getMessage();
         }
         return Objects.requireNonNullElse(cause.getMessage(), cause.toString());

@@ -44,7 +44,8 @@ final class CliReference {
                 .forEach(command -> page.append(Markdown.row(
                         "[`" + command.name() + "`](#raftmq-" + command.name() + ")",
                         Markdown.text(description(command)))));
-        page.append("\n## Common options\n\nEvery command but `server`, `standalone` and `recover` takes these.\n");
+        page.append(
+                "\n## Common options\n\nEvery command but `server`, `standalone`, `recover` and `dump` takes these.\n");
         appendArguments(page, root.args());
         appendFooter(page, root);
         documented(root).forEach(command -> append(page, "##", "raftmq " + command.name(), command));

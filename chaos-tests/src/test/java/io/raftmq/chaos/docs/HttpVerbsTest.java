@@ -24,6 +24,7 @@ final class HttpVerbsTest {
             config get           = GET /nodes/{node}/config
             config set           = PATCH /config
             config unset         = PATCH /config
+            doctor               = GET /cluster/diagnosis
             topic create         = POST /topics
             topic list           = GET /topics
             topic describe       = GET /topics/{topic}
@@ -80,6 +81,7 @@ final class HttpVerbsTest {
             server      = starts a process
             standalone  = starts a process
             recover     = works on stopped nodes
+            dump        = reads the files of a stopped node
             bench       = generates load, which must not come from the node that it measures
             """);
 

@@ -8,6 +8,7 @@ import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
+import io.raftmq.client.Diagnosis;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
@@ -41,12 +42,15 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterQuotaResponse;
 import io.raftmq.client.wire.proto.ListQuotasRequest;
 import io.raftmq.client.wire.proto.ListQuotasResponse;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +62,7 @@ public final class ClusterAdmin implements Admin {
     private final TopicCalls topics;
     private final NodeCalls nodes;
     private final VersionCalls versions;
+    private final Supplier<ClusterSurvey> surveys;
     private final ScrubCalls scrubs;
     private final ConfigCalls configs;
     private final MoveCalls moves;
@@ -78,6 +83,7 @@ public final class ClusterAdmin implements Admin {
         this.topics = new TopicCalls(metadata);
         this.nodes = new NodeCalls(metadata);
         this.versions = new VersionCalls(cluster, metadata);
+        this.surveys = () -> new ClusterSurvey(cluster, metadata.metadata(List.of()), patience);
         this.scrubs = new ScrubCalls(metadata);
         this.configs = new ConfigCalls(metadata);
         this.moves = new MoveCalls(metadata);
@@ -166,6 +172,16 @@ public final class ClusterAdmin implements Admin {
     @Override
     public Map<Integer, String> nodeVersions() {
         return versions.byNode();
+    }
+
+    @Override
+    public Diagnosis diagnose() {
+        return surveys.get().diagnose();
+    }
+
+    @Override
+    public Diagnosis writeSupportBundle(OutputStream out) throws IOException {
+        return new SupportBundle(surveys.get(), out).write();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftmq.client.ClientConnection;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.DeadLetter;
+import io.raftmq.client.Diagnosis;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.MessageTrace;
@@ -43,6 +44,10 @@ import picocli.CommandLine.TypeConversionException;
 public final class CliModels {
 
     private CliModels() {}
+
+    public static Object diagnosis(Diagnosis diagnosis) {
+        return DoctorCommand.json(diagnosis);
+    }
 
     public static Object cluster(ClusterDescription cluster, Map<Integer, String> versions) {
         Map<?, ?> json = new LinkedHashMap<>(

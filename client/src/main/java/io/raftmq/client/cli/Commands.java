@@ -38,6 +38,8 @@ final class Commands {
         BY_NAME.put("migrate", MigrateCommand.class);
         BY_NAME.put("backup", BackupCommand.class);
         BY_NAME.put("restore", RestoreCommand.class);
+        BY_NAME.put("doctor", DoctorCommand.class);
+        BY_NAME.put("dump", DumpCommand.class);
         BY_NAME.put("profile", ProfileCommand.class);
         BY_NAME.put("completion", CompletionCommand.class);
         BY_NAME.put("version", VersionCommand.class);

@@ -67,6 +67,12 @@ public final class ClusterCalls {
                 .thenApply(Reply::header);
     }
 
+    /** As {@link #callNode}, with the response's payload. */
+    public <T> CompletableFuture<Reply<T>> exchange(
+            int nodeId, Endpoint address, ApiKey api, MessageLite header, Parser<T> parser, Duration timeout) {
+        return connections.send(nodeId, address, api, header, null, parser, timeout);
+    }
+
     private final class Attempts<T> {
         private final ApiKey api;
         private final MessageLite header;

@@ -25,8 +25,8 @@ import org.rocksdb.WriteBatch;
  * writes them; a flush takes them along, unless RocksDB takes no writes just then. Thread-safe.
  */
 public final class StateStore implements AutoCloseable {
-    private static final int FORMAT_VERSION = 1;
-    private static final int FIRST_GENERATION = 1;
+    static final int FORMAT_VERSION = 1;
+    static final int FIRST_GENERATION = 1;
 
     private final Database database;
     private final Room room;

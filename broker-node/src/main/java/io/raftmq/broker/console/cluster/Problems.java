@@ -13,8 +13,8 @@ import io.raftmq.broker.stats.ClusterStats;
 import io.raftmq.broker.stats.GroupStats;
 import io.raftmq.broker.stats.NodeStats;
 import io.raftmq.broker.stats.PartitionStats;
+import io.raftmq.client.doctor.HostChecks;
 import io.raftmq.client.wire.proto.NodeReport;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,11 +24,7 @@ import java.util.function.Function;
 /** Finds what is wrong in a snapshot, most serious first, each with what to do. */
 final class Problems {
     private static final int MAX_SHOWN = 6;
-    private static final int DISK_WARNING_PERCENT = 80;
-    private static final long STALL_MS = 5_000;
-    private static final long CLOCK_OFFSET_MS = 5_000;
     private static final int LAG_SECONDS = 300;
-    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
     private final List<Block.Notice> found = new ArrayList<>();
 
@@ -73,7 +69,7 @@ final class Problems {
                     "problem.nodeAdvice");
             return;
         }
-        if (report.getDiskFull() || report.getDiskUsedPercent() >= DISK_WARNING_PERCENT) {
+        if (HostChecks.lacksDiskSpace(report)) {
             add(
                     report.getDiskFull() ? Tone.BAD : Tone.WARN,
                     report.getDiskFull()
@@ -82,7 +78,7 @@ final class Problems {
                     link,
                     "problem.diskAdvice");
         }
-        if (report.getDiskStalledMs() >= STALL_MS) {
+        if (HostChecks.hasHungDisk(report)) {
             add(
                     Tone.BAD,
                     label("problem.stall", id, seconds(report.getDiskStalledMs() / 1_000.0)),
@@ -96,10 +92,10 @@ final class Problems {
                     link,
                     "problem.quarantineAdvice");
         }
-        if (report.getScrub().getEntriesUnrepairable() + report.getScrub().getCorruptFiles() > 0) {
+        if (HostChecks.hasCorruption(report)) {
             add(Tone.BAD, label("problem.corrupt", id), link, "problem.corruptAdvice");
         }
-        if (Math.abs(report.getClockOffsetMs()) >= CLOCK_OFFSET_MS) {
+        if (HostChecks.hasWrongClock(report)) {
             add(
                     Tone.WARN,
                     label("problem.clock", id, seconds(Math.abs(report.getClockOffsetMs()) / 1_000.0)),
@@ -107,7 +103,7 @@ final class Problems {
                     "problem.clockAdvice");
         }
         long expiry = report.getCertificateExpiryMs();
-        if (expiry > 0 && expiry - nowMs < CERTIFICATE_WARNING.toMillis()) {
+        if (HostChecks.hasExpiringCertificate(report, nowMs)) {
             add(
                     expiry < nowMs ? Tone.BAD : Tone.WARN,
                     label("problem.certificate", id, time(expiry)),

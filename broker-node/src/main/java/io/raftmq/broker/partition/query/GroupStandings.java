@@ -43,6 +43,12 @@ public final class GroupStandings {
         return found == null ? null : state.members.find(found.number(), member);
     }
 
+    /** The members of a broadcast group that have committed here, by name. */
+    public Map<String, MemberOffset> members(String group) {
+        ConsumerGroup found = find(group);
+        return found == null ? Map.of() : state.members.of(found.number());
+    }
+
     /** Where the slowest member of a broadcast group stands; -1 if none has committed anything here. */
     public long slowestMember(String group) {
         ConsumerGroup found = find(group);

@@ -1,9 +1,11 @@
 package io.raftmq.broker.partition.query;
 
 import io.raftmq.broker.partition.model.held.HeldAccess;
+import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the messages that a partition holds and that are not in its queue yet. Reads the applied state. */
 public final class WaitingMessages {
@@ -37,6 +39,11 @@ public final class WaitingMessages {
     /** How many transactions wait for a decision. */
     public int openTransactions() {
         return state.transactions.size();
+    }
+
+    /** The run that has a held message; null if it is not held. */
+    public @Nullable HeldRun runOf(long heldId) {
+        return state.heldTables.runOf(heldId);
     }
 
     /** The producer groups that have a transaction check due. */

@@ -1,0 +1,402 @@
+package io.raftmq.broker;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.dump.DumpCommand;
+import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.TransactionProducerOptions;
+import io.raftmq.client.cli.RaftMqCli;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Dumps copies of one node's directory, in which the messages of "orders" are spread over three segments. */
+@Tag("cluster")
+class DumpTest {
+    private static final int ORDERS = 40;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static Path stopped;
+
+    /** Copied while the node ran, which is what kill -9 leaves: five more orders than its state knows. */
+    private static Path crashed;
+
+    private static Result whileRunning;
+    private static List<JsonNode> consumed;
+
+    @TempDir
+    Path dir;
+
+    private record Result(int status, List<JsonNode> lines, String err) {
+        List<JsonNode> of(String type) {
+            return lines.stream()
+                    .filter(line -> line.path("type").asText().equals(type))
+                    .toList();
+        }
+
+        List<String> values(String type, String key) {
+            return of(type).stream().map(line -> line.path(key).asText()).toList();
+        }
+    }
+
+    @BeforeAll
+    static void write(@TempDir Path shared) throws Exception {
+        stopped = shared.resolve("stopped");
+        crashed = shared.resolve("crashed");
+        var config = Nodes.config(
+                1, stopped, Map.of("http.port", "-1", "log.spare.bytes", "0", "client.port", "" + Nodes.freePort()));
+        try (BrokerNode node = Nodes.start(config);
+                RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort())) {
+            client.admin().createTopic("orders", 1, TopicSettings.defaults());
+            client.admin().createTopic("bulk", 2, TopicSettings.defaults());
+            send(client, 0, ORDERS - 5);
+            try (var producer = client.transactionProducer(
+                    TransactionProducerOptions.builder("shop").topic("orders").build(),
+                    check -> TransactionDecision.UNKNOWN)) {
+                producer.begin(
+                        List.of(Message.builder("orders").body("undecided").build()));
+            }
+            settle(client, false);
+        }
+        try (BrokerNode node = Nodes.start(config);
+                RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort())) {
+            send(client, ORDERS - 5, ORDERS);
+            try (Producer producer = client.producer()) {
+                producer.send(Message.builder("orders")
+                        .body("later")
+                        .delay(Duration.ofHours(1))
+                        .build());
+            }
+            settle(client, true);
+            copy(stopped, crashed);
+            whileRunning = dump(stopped);
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            RaftMqCli.run(
+                    out,
+                    System.err,
+                    ("-b 127.0.0.1:" + node.clientPort() + " consume orders --offset 0 --json --count " + ORDERS)
+                            .split(" "));
+            consumed = parse(out);
+        }
+    }
+
+    private static void send(RaftMqClient client, int from, int to) {
+        byte[] filler = new byte[1 << 20];
+        new Random(1).nextBytes(filler);
+        try (Producer producer = client.producer()) {
+            for (int i = from; i < to; i++) {
+                producer.send(Message.builder("orders")
+                        .body(order(i))
+                        .tag("paid")
+                        .key("k" + i)
+                        .property("note", "é\u001b\n")
+                        .build());
+                producer.send(Message.builder("bulk").body(filler).build());
+            }
+        }
+    }
+
+    private static void settle(RaftMqClient client, boolean reject) throws Exception {
+        try (SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("billing")
+                .subscribe("orders")
+                .startFrom(StartFrom.earliest())
+                .build())) {
+            List<MessageView> received = new ArrayList<>();
+            Nodes.await(
+                    "a message",
+                    () -> received.addAll(consumer.receive(1, Duration.ofHours(1), Duration.ofSeconds(1))));
+            if (reject) {
+                consumer.reject(received.get(0), "no stock");
+            } else {
+                consumer.ack(received.get(0));
+            }
+        }
+    }
+
+    private static String order(int number) {
+        return "order number " + number + ".";
+    }
+
+    private static List<String> orders() {
+        return IntStream.range(0, ORDERS).mapToObj(DumpTest::order).toList();
+    }
+
+    @Test
+    void messagesLookAsInConsumeAndNothingInTheDirectoryChanges() throws Exception {
+        Path data = copy(stopped, dir.resolve("data"));
+        Map<String, String> before = fingerprint(data);
+        Result writable = dump(data, "--topic", "orders");
+        assertThat(fingerprint(data)).isEqualTo(before);
+        for (Path file : walk(stopped)) {
+            assertThat(Files.isDirectory(file) || Files.mismatch(file, data.resolve(stopped.relativize(file))) < 0)
+                    .as("%s", file)
+                    .isTrue();
+        }
+        walk(data).forEach(file -> file.toFile().setWritable(false, false));
+        try {
+            assertThat(dump(data, "--topic", "orders", "--temp-dir", dir.toString()))
+                    .isEqualTo(writable);
+        } finally {
+            walk(data).forEach(file -> file.toFile().setWritable(true));
+        }
+        assertThat(dir.toFile().list()).containsExactly("data");
+
+        assertThat(writable.status()).as(writable.err()).isZero();
+        assertThat(writable.lines()).allMatch(line -> line.path("committed").asBoolean());
+        assertThat(writable.of("message").stream().map(line ->
+                        (JsonNode) line.<ObjectNode>deepCopy().remove(List.of("type", "committed", "topicUid"))))
+                .hasSize(ORDERS)
+                .isEqualTo(consumed);
+        assertThat(writable.values("timer", "body")).containsExactly("later");
+        assertThat(writable.values("transaction", "producerGroup")).containsExactly("shop");
+        assertThat(writable.values("dead-letter", "body")).containsExactly(order(1));
+        assertThat(writable.values("group", "offset")).containsExactly("2");
+    }
+
+    @Test
+    void entriesBehindTheSavedStateAreMarked() throws Exception {
+        Map<String, String> before = fingerprint(crashed);
+        Result result = dump(crashed, "--topic", "orders");
+        assertThat(fingerprint(crashed)).isEqualTo(before);
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.values("message", "body")).isEqualTo(orders());
+        assertThat(result.values("message", "committed").subList(0, ORDERS - 5)).containsOnly("true");
+        assertThat(result.values("message", "committed").subList(ORDERS - 5, ORDERS))
+                .containsOnly("false");
+        assertThat(result.values("timer", "committed")).containsExactly("false");
+        assertThat(result.values("dead-letter", "committed")).containsExactly("false");
+        assertThat(result.of("group"))
+                .extracting(line -> line.get("offset") + " " + line.get("committed"))
+                .containsExactly("1 true", "2 false");
+    }
+
+    @Test
+    void theRunbooksCommandsWork() throws Exception {
+        List<List<String>> commands = PageCommands.of("dump.md", "dump", Map.of("/var/lib/raftmq", stopped.toString()));
+        assertThat(commands).hasSize(4);
+        // The whole directory, with less heap than it has messages.
+        Path output = dir.resolve("node.jsonl");
+        Process process = Jvms.start(
+                output,
+                List.of("-Xmx32m", "-XX:+UseSerialGC"),
+                Main.class,
+                commands.get(0).toArray(String[]::new));
+        assertThat(process.waitFor()).isZero();
+        try (Stream<String> lines = Files.lines(output)) {
+            assertThat(lines.filter(line -> line.startsWith("{\"type\":\"message\""))
+                            .count())
+                    .isEqualTo(2 * ORDERS);
+        }
+        assertThat(run(commands.get(1)).values("message", "body")).isEqualTo(orders().subList(10, 20));
+        assertThat(run(commands.get(2)).lines())
+                .extracting(line -> line.path("type").asText())
+                .containsExactly("timer", "transaction", "dead-letter");
+        assertThat(run(commands.get(3)).lines())
+                .extracting(line -> line.path("group").asText())
+                .containsExactly("billing");
+    }
+
+    @Test
+    void timesSelectByStoreTime() throws Exception {
+        String time = consumed.get(ORDERS - 5).path("storeTime").asText();
+        assertThat(dump(stopped, "--topic", "orders", "--since", time).values("message", "body"))
+                .isEqualTo(orders().subList(ORDERS - 5, ORDERS));
+        assertThat(dump(stopped, "--topic", "orders", "--until", time).values("message", "body"))
+                .isEqualTo(orders().subList(0, ORDERS - 5));
+    }
+
+    @Test
+    void flippedBytesCostOnlyTheirMessages() throws Exception {
+        Path data = copy(stopped, dir.resolve("data"));
+        flip(data, order(3));
+        overwrite(data, order(20), 300, new byte[300]); // its record's header too
+        // Both copies of a header: the index file has the salt too.
+        try (RandomAccessFile file = new RandomAccessFile(segments(data).get(0).toFile(), "rw")) {
+            file.write(new byte[1024]);
+        }
+        Result result = dump(data, "--topic", "orders");
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .contains(
+                        "topic orders partition 0: offsets 3 to 3 are",
+                        "offsets 20 to 20 are",
+                        "is corrupt between bytes");
+        assertThat(result.values("message", "offset"))
+                .hasSize(ORDERS - 2)
+                .doesNotContain("3", "20")
+                .endsWith("39");
+    }
+
+    @Test
+    void truncatedAndMissingSegmentsAreReported() throws Exception {
+        Path data = copy(stopped, dir.resolve("data"));
+        List<Path> segments = segments(data);
+        try (RandomAccessFile file = new RandomAccessFile(segments.get(0).toFile(), "rw")) {
+            file.setLength(find(segments.get(0), order(5)));
+        }
+        int firstOfLast = IntStream.range(0, ORDERS)
+                .filter(i -> find(segments.get(2), order(i)) >= 0)
+                .findFirst()
+                .orElseThrow();
+        Files.delete(segments.get(1));
+        Result result = dump(data, "--topic", "orders", "--json");
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .contains(
+                        "{\"error\":\"GAP\"",
+                        "is truncated",
+                        segments.get(1).getFileName() + " is missing",
+                        "offsets 5 to " + (firstOfLast - 1));
+        assertThat(result.values("message", "body"))
+                .isEqualTo(Stream.concat(
+                                orders().stream().limit(5), orders().stream().skip(firstOfLast))
+                        .toList());
+    }
+
+    @Test
+    void withoutItsStateAPartitionIsRebuiltOrSalvaged() throws Exception {
+        Path data = copy(stopped, dir.resolve("data"));
+        for (Path file : walk(data.resolve("store/state"))) {
+            if (file.toString().endsWith(".sst")) {
+                Files.write(file, new byte[100]);
+            }
+        }
+        Result rebuilt = dump(data, "--topic", "orders");
+        assertThat(rebuilt.status()).isOne();
+        assertThat(rebuilt.values("message", "id"))
+                .isEqualTo(
+                        consumed.stream().map(line -> line.path("id").asText()).toList());
+        assertThat(rebuilt.values("message", "committed")).containsOnly("false");
+        assertThat(rebuilt.values("dead-letter", "note")).containsExactly("no stock");
+
+        Files.delete(data.resolve("store/state/CURRENT"));
+        flip(data, order(30));
+        Result salvaged = dump(data, "--topic", "orders");
+        assertThat(salvaged.err()).contains("cannot be opened", "cannot be replayed from entry");
+        assertThat(salvaged.values("message", "body"))
+                .isEqualTo(orders().stream()
+                        .filter(body -> !body.equals(order(30)))
+                        .toList());
+        assertThat(salvaged.values("message", "offset").subList(29, 31)).containsExactly("29", "null");
+        assertThat(salvaged.values("timer", "salvaged")).containsExactly("true");
+    }
+
+    @Test
+    void whatCannotBeDumpedIsRefused() throws Exception {
+        assertThat(whileRunning.status()).isEqualTo(3);
+        assertThat(whileRunning.err()).contains("in use by a running node");
+        assertThat(whileRunning.lines()).isEmpty();
+        assertThat(dump(dir).status()).isEqualTo(3);
+        assertThat(dir).isEmptyDirectory();
+        assertThat(dump(stopped, "--temp-dir", stopped.toString()).status()).isEqualTo(2);
+        assertThat(dump(stopped, "--from-offset", "5", "--to-offset", "4").status())
+                .isEqualTo(2);
+        assertThat(dump(stopped, "--since", "soon").status()).isEqualTo(2);
+        assertThat(dump(stopped, "--topic", "odrers").err()).contains("no selected partition of a topic named odrers");
+    }
+
+    private static Result dump(Path data, String... options) throws IOException {
+        return run(Stream.concat(Stream.of("dump", "--dir", data.toString()), Stream.of(options))
+                .toList());
+    }
+
+    private static Result run(List<String> words) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = new CommandLine(new DumpCommand(out, err))
+                .setErr(new PrintWriter(OutputStream.nullOutputStream(), true, UTF_8))
+                .execute(words.stream().skip(1).toArray(String[]::new));
+        return new Result(status, parse(out), err.toString(UTF_8));
+    }
+
+    private static List<JsonNode> parse(ByteArrayOutputStream out) throws IOException {
+        List<JsonNode> lines = new ArrayList<>();
+        for (String line : out.toString(UTF_8).lines().toList()) {
+            lines.add(JSON.readTree(line));
+        }
+        return lines;
+    }
+
+    private static List<Path> walk(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.sorted().toList();
+        }
+    }
+
+    private static Path copy(Path from, Path to) throws IOException {
+        for (Path file : walk(from)) {
+            Files.copy(file, to.resolve(from.relativize(file)));
+        }
+        return to;
+    }
+
+    private static Map<String, String> fingerprint(Path directory) throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        for (Path file : walk(directory)) {
+            CRC32C crc = new CRC32C();
+            crc.update(Files.isDirectory(file) ? new byte[0] : Files.readAllBytes(file));
+            files.put(file.toString(), crc.getValue() + " " + Files.getLastModifiedTime(file));
+        }
+        return files;
+    }
+
+    private static List<Path> segments(Path data) throws IOException {
+        return walk(data.resolve("store/log")).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .toList();
+    }
+
+    private static int find(Path file, String text) {
+        try {
+            return Files.readString(file, ISO_8859_1).indexOf(text);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void flip(Path data, String text) throws IOException {
+        overwrite(data, text, 0, new byte[] {(byte) ~text.charAt(0)});
+    }
+
+    private static void overwrite(Path data, String text, int before, byte[] bytes) throws IOException {
+        Path segment = segments(data).stream()
+                .filter(file -> find(file, text) >= 0)
+                .findFirst()
+                .orElseThrow();
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(find(segment, text) - before);
+            file.write(bytes);
+        }
+    }
+}

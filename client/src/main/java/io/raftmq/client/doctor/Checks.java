@@ -1,0 +1,169 @@
+package io.raftmq.client.doctor;
+
+import static io.raftmq.client.Diagnosis.Severity.CRITICAL;
+import static io.raftmq.client.Diagnosis.Severity.INFO;
+import static io.raftmq.client.Diagnosis.Severity.WARNING;
+import static io.raftmq.client.doctor.Findings.see;
+
+import io.raftmq.client.Diagnosis;
+import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.TopicInfo;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Runs all checks on one view of a cluster. */
+public final class Checks {
+    private static final NodeFacts NOT_ASKED =
+            new NodeFacts(NodeFacts.Status.UNREACHABLE, null, "it has not registered yet");
+
+    private final MetadataResponse metadata;
+    private final Findings findings = new Findings();
+    private final Set<Integer> up = new HashSet<>();
+    private final List<NodeReport> reports = new ArrayList<>();
+    private final Map<String, List<Integer>> versions = new TreeMap<>();
+    private int responding;
+
+    private Checks(MetadataResponse metadata) {
+        this.metadata = metadata;
+    }
+
+    /**
+     * @param metadata with all topics
+     * @param nodes by id
+     */
+    public static Diagnosis run(MetadataResponse metadata, Map<Integer, NodeFacts> nodes, long nowMs) {
+        Checks checks = new Checks(metadata);
+        metadata.getNodesList()
+                .forEach(node -> checks.checkNode(node, nodes.getOrDefault(node.getId(), NOT_ASKED), nowMs));
+        checks.checkQuorum();
+        new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
+        checks.checkVersions();
+        int partitions = metadata.getTopicsList().stream()
+                .mapToInt(TopicInfo::getPartitionsCount)
+                .sum();
+        return new Diagnosis(
+                metadata.getClusterId(),
+                metadata.getNodesCount(),
+                checks.responding,
+                partitions,
+                checks.findings.mostSevereFirst());
+    }
+
+    private void checkNode(NodeInfo node, NodeFacts facts, long nowMs) {
+        int id = node.getId();
+        // Without a metadata leader nobody keeps track of which nodes are alive.
+        boolean heard = metadata.getMetaLeader() >= 0 && node.getAlive();
+        responding += facts.responds() ? 1 : 0;
+        if (facts.responds() || heard) {
+            up.add(id);
+        }
+        if (!facts.responds()) {
+            findings.add(
+                    WARNING,
+                    "node-down",
+                    id,
+                    "does not respond" + (heard ? ", although the cluster counts it as alive: " : ": ")
+                            + facts.failure(),
+                    heard
+                            ? "If it has not just stopped, check that its advertised address can be reached from here."
+                                    + see("addresses")
+                            : "Read its log, and restart it with its data directory. If it will not come back, replace it."
+                                    + see("recovery"));
+        } else if (metadata.getMetaLeader() >= 0 && !node.getAlive()) {
+            findings.add(
+                    WARNING,
+                    "node-isolated",
+                    id,
+                    "responds, but its heartbeats do not reach the metadata leader",
+                    "If it has not just started, check the network between the nodes, and read its log.");
+        }
+        NodeReport report = facts.report();
+        if (report != null) {
+            reports.add(report);
+            versions.computeIfAbsent(report.getVersion(), version -> new ArrayList<>())
+                    .add(id);
+            new HostChecks(report, findings).run(node.getMaxReplicas(), nowMs);
+        } else if (facts.status() == NodeFacts.Status.OLDER_RELEASE) {
+            versions.computeIfAbsent("an older release", version -> new ArrayList<>())
+                    .add(id);
+            findings.add(
+                    INFO,
+                    "not-checked",
+                    id,
+                    "runs an older release, so its host and replica lag were not checked",
+                    "Upgrade it, or look at its /metrics and /health/ready." + see("upgrades"));
+        } else if (facts.status() == NodeFacts.Status.REFUSED) {
+            findings.add(
+                    WARNING,
+                    "not-checked",
+                    id,
+                    "did not report on its host: " + facts.failure(),
+                    metadata.getMetaLeader() < 0
+                            ? "Without a metadata leader a node cannot confirm a user's permissions. Run this command with --key-file."
+                            : "Log in as an administrator or with the observe grant. If the node is starting, check again later.");
+        }
+    }
+
+    private void checkQuorum() {
+        List<Integer> voters = metadata.getNodesList().stream()
+                .filter(NodeInfo::getMetaVoter)
+                .map(NodeInfo::getId)
+                .toList();
+        long votersUp = voters.stream().filter(up::contains).count();
+        String state = votersUp + " of " + voters.size() + " voters are up";
+        if (!voters.isEmpty() && votersUp * 2 <= voters.size()) {
+            findings.add(
+                    CRITICAL,
+                    "metadata-quorum",
+                    "the metadata group has no quorum: " + state,
+                    "Restart the nodes that are down, with their data directories. If those are lost, do not empty any other directory."
+                            + see("recovery"));
+        } else if (metadata.getMetaLeader() < 0) {
+            findings.add(
+                    CRITICAL,
+                    "metadata-quorum",
+                    "the metadata group has no leader, although " + state,
+                    "An election takes seconds, so check again. If it lasts, check that the nodes reach each other's Raft ports, and read their logs.");
+        } else if ((votersUp - 1) * 2 <= voters.size()) {
+            boolean degraded = votersUp < voters.size();
+            findings.add(
+                    degraded ? WARNING : INFO,
+                    "metadata-quorum",
+                    "the metadata group loses its quorum if one node fails: " + state,
+                    degraded
+                            ? "Bring the missing nodes back before you stop another one."
+                            : "Run at least three nodes in production." + see("deploy"));
+        }
+    }
+
+    private void checkVersions() {
+        if (versions.size() > 1) {
+            List<String> each = new ArrayList<>();
+            versions.forEach((version, ids) -> each.add(version + " on " + ids));
+            findings.add(
+                    WARNING,
+                    "versions",
+                    "the nodes run different versions: " + String.join(", ", each),
+                    "Finish the rolling upgrade." + see("upgrades"));
+        }
+        int supported = metadata.getNodesList().stream()
+                .mapToInt(NodeInfo::getMaxFeatureLevel)
+                .min()
+                .orElse(0);
+        if (metadata.getFeatureLevel() < supported) {
+            findings.add(
+                    INFO,
+                    "feature-level",
+                    "the cluster is at feature level " + metadata.getFeatureLevel() + ", but all nodes support "
+                            + supported,
+                    "When you no longer need to downgrade, run raftmq cluster alter --feature-level " + supported + "."
+                            + see("upgrades"));
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.raftmq.client.doctor;
+
+import static io.raftmq.client.Diagnosis.Severity.CRITICAL;
+import static io.raftmq.client.Diagnosis.Severity.INFO;
+import static io.raftmq.client.Diagnosis.Severity.WARNING;
+import static io.raftmq.client.doctor.Findings.see;
+
+import io.raftmq.client.wire.proto.HostState;
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.ScrubState;
+import java.time.Duration;
+import java.time.Instant;
+
+/** The checks that need only one node's report. The console's overview uses the same conditions. */
+public final class HostChecks {
+    private static final int DISK_PERCENT = 80;
+    private static final long STALL_MS = 5_000;
+    private static final long CLOCK_OFFSET_MS = 2_000;
+    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
+    private static final Duration SCRUB_AGE = Duration.ofDays(7);
+    private static final long SLOW_WRITE_MICROS = 100_000;
+
+    /** Fewer writes have no meaningful 99th percentile. */
+    private static final long MIN_WRITES = 100;
+
+    private static final int OPEN_FILES_PERCENT = 80;
+    private static final long MIN_FILE_LIMIT = 16_384;
+    private static final int REPLICAS_PERCENT = 90;
+
+    private final NodeReport report;
+    private final int node;
+    private final Findings findings;
+
+    HostChecks(NodeReport report, Findings findings) {
+        this.report = report;
+        this.node = report.getNodeId();
+        this.findings = findings;
+    }
+
+    public static boolean lacksDiskSpace(NodeReport report) {
+        return report.getDiskFull() || report.getDiskUsedPercent() >= DISK_PERCENT;
+    }
+
+    public static boolean hasHungDisk(NodeReport report) {
+        return report.getDiskStalledMs() >= STALL_MS;
+    }
+
+    public static boolean hasCorruption(NodeReport report) {
+        return report.getScrub().getEntriesUnrepairable() > 0
+                || report.getScrub().getCorruptFiles() > 0;
+    }
+
+    public static boolean hasWrongClock(NodeReport report) {
+        return Math.abs(report.getClockOffsetMs()) > CLOCK_OFFSET_MS;
+    }
+
+    public static boolean hasExpiringCertificate(NodeReport report, long nowMs) {
+        return report.getCertificateExpiryMs() > 0
+                && report.getCertificateExpiryMs() - nowMs < CERTIFICATE_NOTICE.toMillis();
+    }
+
+    /** @param maxReplicas the node's replica limit; 0 if it has none */
+    void run(int maxReplicas, long nowMs) {
+        checkDisk();
+        checkData();
+        checkLimits(maxReplicas);
+        if (hasWrongClock(report)) {
+            long offset = report.getClockOffsetMs();
+            findings.add(
+                    WARNING,
+                    "clock",
+                    node,
+                    "has a clock that is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
+                            + " the other nodes'",
+                    "Fix time synchronization on the machine; the node needs no restart." + see("disk-and-clock"));
+        }
+        if (hasExpiringCertificate(report, nowMs)) {
+            boolean expired = report.getCertificateExpiryMs() <= nowMs;
+            findings.add(
+                    expired ? CRITICAL : WARNING,
+                    "certificate",
+                    node,
+                    "has a TLS certificate that " + (expired ? "expired" : "expires") + " at "
+                            + Instant.ofEpochMilli(report.getCertificateExpiryMs()),
+                    "Replace the certificate. The client port reloads its own; the Raft port needs a restart."
+                            + see("security"));
+        }
+    }
+
+    private void checkDisk() {
+        if (lacksDiskSpace(report)) {
+            findings.add(
+                    report.getDiskFull() ? CRITICAL : WARNING,
+                    "disk-space",
+                    node,
+                    "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes"
+                            + (report.getDiskFull() ? ", and refuses sends" : ""),
+                    "Add space, or shorten retention with raftmq topic alter. From disk.trim.percent on, messages are deleted before their retention time."
+                            + see("recovery"));
+        }
+        HostState host = report.getHost();
+        if (hasHungDisk(report)) {
+            findings.add(
+                    CRITICAL,
+                    "fsync",
+                    node,
+                    "has been waiting for its disk for " + report.getDiskStalledMs() + " ms",
+                    "Check the disk and the kernel's log. The node catches up when the disk responds again."
+                            + see("disk-and-clock"));
+        } else if (host.getLogWrites() >= MIN_WRITES && host.getLogWriteP99Micros() > SLOW_WRITE_MICROS) {
+            findings.add(
+                    WARNING,
+                    "fsync",
+                    node,
+                    "takes more than " + host.getLogWriteP99Micros() / 1_000
+                            + " ms for at least 1% of its recent log writes",
+                    "Sends wait for these fsyncs. Move other load off the disk, or use a faster one."
+                            + see("monitoring"));
+        }
+    }
+
+    private void checkData() {
+        ScrubState scrub = report.getScrub();
+        if (report.getQuarantinedCount() > 0) {
+            findings.add(
+                    CRITICAL,
+                    "quarantine",
+                    node,
+                    "has replicas that are quarantined or have failed: " + report.getQuarantinedCount()
+                            + "; the first because: " + report.getQuarantined(0).getReason(),
+                    "Read the node's log and check its disk. A quarantined replica is rebuilt once all others are healthy; do not empty the directory."
+                            + see("recovery"));
+        }
+        if (hasCorruption(report)) {
+            findings.add(
+                    CRITICAL,
+                    "corruption",
+                    node,
+                    "has unrepaired corruption (log entries: " + scrub.getEntriesUnrepairable() + ", files: "
+                            + scrub.getCorruptFiles() + ")",
+                    "Bring all nodes up, then run raftmq node scrub " + node + "." + see("scrub"));
+        }
+        long intervalMs = report.getHost().getScrubIntervalMs();
+        if (report.hasHost() && intervalMs <= 0) {
+            findings.add(
+                    INFO,
+                    "scrub",
+                    node,
+                    "does not scrub its files",
+                    "Set scrub.interval, or run raftmq node scrub regularly." + see("scrub"));
+        } else if (scrub.getAgeMs() > SCRUB_AGE.toMillis() && scrub.getAgeMs() / 2 > intervalMs) {
+            findings.add(
+                    WARNING,
+                    "scrub",
+                    node,
+                    "has not completed a scrub for "
+                            + Duration.ofMillis(scrub.getAgeMs()).toDays() + " days",
+                    "Run raftmq node scrub " + node + ", and raise scrub.rate if a pass takes too long."
+                            + see("scrub"));
+        }
+    }
+
+    private void checkLimits(int maxReplicas) {
+        long open = report.getHost().getOpenFiles();
+        long limit = report.getHost().getMaxOpenFiles();
+        if (limit > 0 && (limit < MIN_FILE_LIMIT || open * 100.0 / limit > OPEN_FILES_PERCENT)) {
+            findings.add(
+                    WARNING,
+                    "file-limit",
+                    node,
+                    "may open " + limit + " files, and has " + open + " open",
+                    "Raise the limit (LimitNOFILE, ulimit -n) and restart the node. Each connection takes one descriptor, and each log segment four.");
+        }
+        if (maxReplicas > 0 && report.getReplicas() * 100L >= (long) maxReplicas * REPLICAS_PERCENT) {
+            findings.add(
+                    WARNING,
+                    "replica-limit",
+                    node,
+                    "holds " + report.getReplicas() + " of at most " + maxReplicas + " replicas",
+                    "Give the node more heap, add a node, or delete unused topics." + see("sizing"));
+        }
+    }
+}

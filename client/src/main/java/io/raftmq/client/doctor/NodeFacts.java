@@ -1,0 +1,28 @@
+package io.raftmq.client.doctor;
+
+import io.raftmq.client.wire.proto.NodeReport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What could be learned from one node.
+ *
+ * @param failure why it has no report; empty if it has one
+ */
+public record NodeFacts(Status status, @Nullable NodeReport report, String failure) {
+    public enum Status {
+        REPORTED,
+        /** It responds, but its release has no NODE_STATS. */
+        OLDER_RELEASE,
+        /** It responds, but refused its report. */
+        REFUSED,
+        UNREACHABLE
+    }
+
+    public static NodeFacts of(NodeReport report) {
+        return new NodeFacts(Status.REPORTED, report, "");
+    }
+
+    public boolean responds() {
+        return status != Status.UNREACHABLE;
+    }
+}

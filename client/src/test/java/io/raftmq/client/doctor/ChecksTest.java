@@ -1,0 +1,147 @@
+package io.raftmq.client.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.client.wire.proto.NodeReport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ChecksTest {
+    private static final long DAY = Duration.ofDays(1).toMillis();
+    private static final long NOW = 20_000 * DAY;
+    private static final NodeFacts DOWN = new NodeFacts(NodeFacts.Status.UNREACHABLE, null, "refused");
+
+    private final MetadataResponse.Builder metadata =
+            MetadataResponse.newBuilder().setMetaLeader(1).setFeatureLevel(3);
+    private final Map<Integer, NodeFacts> nodes = new HashMap<>();
+
+    @BeforeEach
+    void healthy() {
+        for (int id = 1; id <= 3; id++) {
+            metadata.addNodesBuilder()
+                    .setId(id)
+                    .setAlive(true)
+                    .setMetaVoter(true)
+                    .setMaxFeatureLevel(3)
+                    .setMaxReplicas(100);
+            nodes.put(id, NodeFacts.of(report(id).build()));
+        }
+        var topic = metadata.addTopicsBuilder().setName("orders").setUid(7);
+        topic.getSettingsBuilder().setReplicationFactor(3);
+        topic.addPartitionsBuilder().setLeader(1).setLeaderTerm(2).addAllReplicas(List.of(1, 2, 3));
+    }
+
+    private static NodeReport.Builder report(int id) {
+        NodeReport.Builder report = NodeReport.newBuilder()
+                .setNodeId(id)
+                .setVersion("1")
+                .setDiskUsedPercent(79)
+                .setClockOffsetMs(2_000);
+        report.getHostBuilder()
+                .setMaxOpenFiles(100_000)
+                .setOpenFiles(80_000)
+                .setScrubIntervalMs(DAY)
+                .setLogWrites(100)
+                .setLogWriteP99Micros(64_000);
+        return report.setCertificateExpiryMs(NOW + 15 * DAY).setReplicas(89);
+    }
+
+    private List<String> found() {
+        return Checks.run(metadata.build(), nodes, NOW).findings().stream()
+                .map(each -> each.severity() + " " + each.check())
+                .toList();
+    }
+
+    private List<String> with(Consumer<NodeReport.Builder> change) {
+        NodeReport.Builder report = report(1);
+        change.accept(report);
+        nodes.put(1, NodeFacts.of(report.build()));
+        return found();
+    }
+
+    @Test
+    void eachHostCheckHasItsThreshold() {
+        assertThat(found()).isEmpty();
+        assertThat(with(r -> r.setDiskUsedPercent(80))).containsExactly("WARNING disk-space");
+        assertThat(with(r -> r.setDiskFull(true))).containsExactly("CRITICAL disk-space");
+        assertThat(with(r -> r.setDiskStalledMs(5_000))).containsExactly("CRITICAL fsync");
+        assertThat(with(r -> r.getHostBuilder().setLogWriteP99Micros(128_000))).containsExactly("WARNING fsync");
+        assertThat(with(r -> r.getHostBuilder().setLogWriteP99Micros(128_000).setLogWrites(99)))
+                .isEmpty();
+        assertThat(with(r -> r.setClockOffsetMs(-2_001))).containsExactly("WARNING clock");
+        assertThat(with(r -> r.setCertificateExpiryMs(NOW + 13 * DAY))).containsExactly("WARNING certificate");
+        assertThat(with(r -> r.setCertificateExpiryMs(NOW))).containsExactly("CRITICAL certificate");
+        assertThat(with(r -> r.setCertificateExpiryMs(0))).isEmpty();
+        assertThat(with(r -> r.getHostBuilder().setOpenFiles(80_001))).containsExactly("WARNING file-limit");
+        assertThat(with(r -> r.getHostBuilder().setOpenFiles(10).setMaxOpenFiles(1_024)))
+                .containsExactly("WARNING file-limit");
+        assertThat(with(r -> r.getHostBuilder().setMaxOpenFiles(0))).isEmpty();
+        assertThat(with(r -> r.setReplicas(90))).containsExactly("WARNING replica-limit");
+        assertThat(with(r -> r.getScrubBuilder().setAgeMs(8 * DAY))).containsExactly("WARNING scrub");
+        assertThat(with(r -> r.getHostBuilder().setScrubIntervalMs(-1))).containsExactly("INFO scrub");
+        assertThat(with(r -> r.getScrubBuilder().setCorruptFiles(1))).containsExactly("CRITICAL corruption");
+        assertThat(with(r -> r.addQuarantinedBuilder().setTopicUid(7)))
+                .containsExactly("CRITICAL quarantine", "WARNING under-replicated");
+    }
+
+    @Test
+    void onlyTheCurrentLeadersReportOfLagCounts() {
+        assertThat(with(r -> r.addPartitionsBuilder()
+                        .setTopicUid(7)
+                        .setTerm(2)
+                        .addFollowersBuilder()
+                        .setNodeId(2)))
+                .containsExactly("WARNING under-replicated");
+        assertThat(with(r -> r.addPartitionsBuilder()
+                        .setTopicUid(7)
+                        .setTerm(1)
+                        .addFollowersBuilder()
+                        .setNodeId(2)))
+                .isEmpty();
+        assertThat(with(r -> r.addPartitionsBuilder()
+                        .setTopicUid(7)
+                        .setTerm(2)
+                        .addFollowersBuilder()
+                        .setLearner(true)))
+                .isEmpty();
+    }
+
+    @Test
+    void nodesThatOnlyTheCallerCannotReachCostNoQuorum() {
+        nodes.putAll(Map.of(2, DOWN, 3, DOWN));
+        assertThat(found()).containsExactly("WARNING node-down", "WARNING node-down");
+        metadata.setMetaLeader(-1);
+        assertThat(found())
+                .containsExactly(
+                        "CRITICAL metadata-quorum",
+                        "CRITICAL partition-quorum",
+                        "WARNING node-down",
+                        "WARNING node-down");
+    }
+
+    @Test
+    void runningNodesMayLackLeadersOrBeCutOff() {
+        metadata.getNodesBuilder(2).setAlive(false);
+        assertThat(found()).containsExactly("WARNING node-isolated");
+        metadata.setMetaLeader(-1).getTopicsBuilder(0).getPartitionsBuilder(0).setLeader(-1);
+        assertThat(found()).containsExactly("CRITICAL metadata-quorum", "CRITICAL partition-leader");
+    }
+
+    @Test
+    void anUpgradeIsFollowedToItsEnd() {
+        metadata.setFeatureLevel(2).getNodesBuilder(2).setMaxFeatureLevel(2);
+        nodes.put(3, new NodeFacts(NodeFacts.Status.OLDER_RELEASE, null, "unknown API"));
+        assertThat(found()).containsExactly("WARNING versions", "INFO not-checked");
+        metadata.getNodesBuilder(2).setMaxFeatureLevel(3);
+        nodes.put(3, NodeFacts.of(report(3).build()));
+        assertThat(found()).containsExactly("INFO feature-level");
+        metadata.setFeatureLevel(3).getTopicsBuilder(0).getSettingsBuilder().setReplicationFactor(2);
+        assertThat(found()).containsExactly("INFO replication-factor");
+    }
+}
