@@ -252,6 +252,22 @@ class RestApiTest {
     }
 
     @Test
+    void aPageOfLargeDeadLettersEndsEarly() throws Exception {
+        topic("large", 1);
+        for (int i = 0; i < 4; i++) {
+            ok("POST /topics/large/messages", "{'body': '" + "x".repeat(3 << 20) + "'}");
+            ok("POST /groups/heavy/reject", "{" + receipt(receive("heavy", "large")) + "}");
+        }
+
+        Reply first = ok("GET /groups/heavy/dead-letters");
+        assertThat(first.json().path("items")).hasSize(3);
+        JsonNode rest = ok("GET /groups/heavy/dead-letters?after=" + first.text("/next"))
+                .json();
+        assertThat(rest.path("items")).hasSize(1);
+        assertThat(rest.path("next").isNull()).isTrue();
+    }
+
+    @Test
     void lagCountsForANewGroupAndFollowsResets() throws Exception {
         topic("jobs", 1);
         ok("POST /topics/jobs/messages/batch", "{'messages': [{'body': '1'}, {'body': '2'}, {'body': '3'}]}");

@@ -74,7 +74,7 @@ public final class AuditLog implements AutoCloseable {
         Principal user = caller.session().principal();
         AuditRecord.Builder change = AuditRecord.newBuilder()
                 .setUser(user == null ? "" : user.name())
-                .setAddress(caller.origin())
+                .setAddress(shorten(Printable.line(caller.origin())))
                 .setClientId(shorten(caller.clientId()))
                 .setAction(api.name())
                 .setTarget(shorten(AuditedApis.target(header, image.get())));

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The cluster, its nodes and its clients. */
 final class ClusterRoutes {
@@ -26,7 +27,7 @@ final class ClusterRoutes {
 
     static void addTo(Operations api, Supplier<CompletableFuture<ClusterStats>> stats) {
         api.observe("describeCluster", "/cluster", "Shows the nodes, their state and version, and the metadata leader")
-                .returns("Cluster", ClusterRoutes::describe);
+                .returns("Cluster", in -> describe(in, FigureRoutes.snapshot(stats)));
         api.change("alterCluster", "PATCH", "/cluster", "Changes cluster-wide settings, and returns all of them")
                 .with("featureLevel:int", "Raises the feature level; it cannot be lowered")
                 .with("autoCreateTopics:bool", "Whether topics are created on first use")
@@ -75,9 +76,12 @@ final class ClusterRoutes {
                                         "no scrub was requested of node " + in.node() + " since it started"))));
     }
 
-    private static Object describe(Input in) {
+    /** Versions come from the nodes' reports: this node would answer every PING of the in-process client itself. */
+    private static Object describe(Input in, ClusterStats stats) {
         ClusterDescription cluster = in.admin().describeCluster();
-        Map<Integer, String> versions = in.admin().nodeVersions();
+        Map<Integer, String> versions = stats.nodes().stream()
+                .filter(node -> !node.isMissing())
+                .collect(Collectors.toMap(NodeStats::id, node -> node.report().getVersion()));
         List<Integer> missing = cluster.nodes().stream()
                 .map(ClusterDescription.Node::id)
                 .filter(id -> !versions.containsKey(id))

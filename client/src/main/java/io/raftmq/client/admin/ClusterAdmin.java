@@ -78,7 +78,8 @@ public final class ClusterAdmin implements Admin {
     private final BackupCalls backups;
 
     /** @param patience for one call with all its retries */
-    public ClusterAdmin(ClusterCalls cluster, LeaderCalls leaders, Duration patience) {
+    /** @param maxListedBytes a page of dead letters ends early once its bodies reach this size */
+    public ClusterAdmin(ClusterCalls cluster, LeaderCalls leaders, Duration patience, long maxListedBytes) {
         this.metadata = new MetadataCalls(cluster, patience);
         this.topics = new TopicCalls(metadata);
         this.nodes = new NodeCalls(metadata);
@@ -90,7 +91,7 @@ public final class ClusterAdmin implements Admin {
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
         this.resets = new OffsetResets(topics, groups, leaders, patience);
         this.copies = new GroupCopies(groups, topics, metadata, leaders, patience);
-        this.deadLetters = new DeadLetterCalls(leaders, patience);
+        this.deadLetters = new DeadLetterCalls(leaders, patience, maxListedBytes);
         this.transactions = new TransactionCalls(leaders, patience);
         this.messages = new MessageCalls(topics, leaders, patience);
         this.audits = topicUid -> new AuditCalls(leaders, patience, topicUid);

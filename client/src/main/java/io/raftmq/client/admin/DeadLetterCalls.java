@@ -37,8 +37,10 @@ final class DeadLetterCalls {
 
     private final LeaderCalls leaders;
     private final Duration patience;
+    private final long maxListedBytes;
 
-    DeadLetterCalls(LeaderCalls leaders, Duration patience) {
+    DeadLetterCalls(LeaderCalls leaders, Duration patience, long maxListedBytes) {
+        this.maxListedBytes = maxListedBytes;
         this.leaders = leaders;
         this.patience = patience;
     }
@@ -50,6 +52,7 @@ final class DeadLetterCalls {
     DeadLetterPage list(
             String group, List<TopicPartition> partitions, DeadLetterFilter filter, @Nullable Position after, int max) {
         List<DeadLetter> found = new ArrayList<>();
+        long bytes = 0;
         boolean begun = after == null;
         for (TopicPartition partition : partitions) {
             long from = 0;
@@ -63,11 +66,13 @@ final class DeadLetterCalls {
             while (from >= 0) {
                 Page page = page(group, partition, from, true);
                 for (DeadLetter letter : page.letters()) {
-                    if (found.size() == max) {
+                    if (found.size() == max || bytes >= maxListedBytes) {
                         return new DeadLetterPage(found, new Position(partition, letter.number()));
                     }
                     if (filter.fits(letter)) {
                         found.add(letter);
+                        MessageView message = letter.message();
+                        bytes += message == null ? 0 : message.body().length;
                     }
                 }
                 from = page.next();

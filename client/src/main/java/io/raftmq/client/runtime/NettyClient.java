@@ -117,7 +117,11 @@ final class NettyClient implements RaftMqClient {
         cluster = new ClusterCalls(routes, connections, threads);
         leaders = new LeaderCalls(routes, connections, threads, options.requestTimeout());
         parts = new ConsumerParts(options, routes, cluster, leaders, threads);
-        admin = new ClusterAdmin(cluster, leaders, options.adminTimeout());
+        admin = new ClusterAdmin(
+                cluster,
+                leaders,
+                options.adminTimeout(),
+                transport == null ? Long.MAX_VALUE : EmbeddedClients.MAX_LISTED_BYTES);
         claims = new LeaderClaims(new ClaimCalls(leaders, routes, options.adminTimeout()), threads);
     }
 
