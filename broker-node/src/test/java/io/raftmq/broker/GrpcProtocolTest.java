@@ -26,6 +26,8 @@ import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.broker.gateway.grpc.session.ClientClock;
+import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicSettings;
@@ -389,6 +391,7 @@ class GrpcProtocolTest {
     /** Java's client does not finish closing while a stream is open. */
     @Test
     void aClientThatShutsDownKeepsNoStream() throws Exception {
+        probe.headers.put("x-mq-language", "JAVA");
         GrpcProbe.Call before = probe.open("Telemetry", requests.settings(ClientType.PRODUCER));
         before.next();
 
@@ -399,6 +402,42 @@ class GrpcProtocolTest {
                         .end()
                         .isOk())
                 .isTrue();
+    }
+
+    @Test
+    void aClientThatStopsCallingExpiresAlthoughItsConnectionStands() throws Exception {
+        var gateway = node.view().grpc().get().orElseThrow();
+        GrpcProbe.Call stream = probe.open("Telemetry", requests.settings(ClientType.PRODUCER));
+        stream.next();
+
+        ClientClock.advance(gateway, 50);
+        assertThat(probe.code("Heartbeat", new byte[0])).isEqualTo(Code.OK);
+        ClientClock.advance(gateway, 50);
+        assertThat(gateway.clients()).as("after a heartbeat").hasSize(1);
+        ClientClock.advance(gateway, 41);
+
+        assertThat(gateway.clients()).isEmpty();
+        assertThat(stream.end().isOk()).isTrue();
+        assertThat(gateway.counters().connections()).hasValue(1);
+        assertThat(send(PLAIN)).as("it may return").isEqualTo(Code.OK);
+    }
+
+    @Test
+    void aSendBeyondAQuotaGetsTooManyRequestsAndIsNotStored() throws Exception {
+        client.admin().setQuota(new Quota(Quota.Kind.TOPIC, requests.topic(), 0, 1, 0, 0));
+        Nodes.await("the quota", () -> !node.api().image().quotas().isEmpty());
+
+        // The first send takes hours' worth of the quota.
+        assertThat(probe.code("SendMessage", requests.send(zeros(32 << 10), PLAIN)))
+                .isEqualTo(Code.OK);
+        assertThat(send(PLAIN)).isEqualTo(Code.TOO_MANY_REQUESTS);
+
+        client.admin().deleteQuota(Quota.Kind.TOPIC, requests.topic());
+        Nodes.await("no quota", () -> node.api().image().quotas().isEmpty());
+        assertThat(SendMessageResponse.parseFrom(probe.ask("SendMessage", requests.send(PLAIN)))
+                        .getEntries(0)
+                        .getOffset())
+                .isOne();
     }
 
     private Code send(UnaryOperator<SystemProperties.Builder> change) throws Exception {

@@ -17,8 +17,10 @@ import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -51,11 +53,11 @@ final class Receive {
     private final long deadlineMs;
     /** Of a receive that does not wait, and so cannot rely on watches. */
     private final Set<Source> asked = new HashSet<>();
+    /** Failures that are reported only if no other partition has messages, and their own has not answered since. */
+    private final Map<Source, Throwable> deferred = new HashMap<>();
 
     private @Nullable ScheduledFuture<?> alarm;
     private long askedAtMs;
-    /** A partition's failure that is reported only if no other partition has messages. */
-    private @Nullable Throwable deferred;
 
     Receive(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         this.rpc = rpc;
@@ -123,8 +125,8 @@ final class Receive {
                     step();
                 }
             });
-        } else if (deferred != null) {
-            fail(deferred);
+        } else if (!deferred.isEmpty()) {
+            fail(deferred.values().iterator().next());
         } else {
             endEmpty();
         }
@@ -170,6 +172,7 @@ final class Receive {
     }
 
     private void received(Source source, ReceiveRequest request, Response<ReceiveResponse> response) {
+        deferred.remove(source);
         List<Lease> leases = response.header().getLeasesList();
         int count = 0;
         for (Lease lease : leases) {
@@ -231,7 +234,7 @@ final class Receive {
     private void failed(Source source, Throwable thrown) {
         ErrorCode code = Futures.code(thrown);
         if (code == ErrorCode.DAMAGED_DATA || code == ErrorCode.DISK_FULL || code == ErrorCode.BUSY) {
-            deferred = thrown;
+            deferred.put(source, thrown);
         } else if (!Statuses.isUnavailable(thrown)
                 && code != ErrorCode.STALE_SUBSCRIPTION
                 && code != ErrorCode.UNKNOWN_PARTITION) {

@@ -218,9 +218,15 @@ public final class Client {
                 .build();
     }
 
-    /** The client has announced its shutdown. */
+    /**
+     * The client has announced its shutdown. Only Java's streams are ended: the Node.js client ends its own a moment later, and
+     * would reopen one that the node has ended, so that its process never exits.
+     */
     public void terminate() {
         terminated = true;
+        if (!isJava()) {
+            streams.clear();
+        }
         close();
     }
 
