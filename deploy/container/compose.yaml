@@ -5,9 +5,10 @@
 #                     on the host (listener "host")                   inside the network
 #   RaftMQ clients    127.0.0.1:9711,127.0.0.1:9721,127.0.0.1:9731    raftmq-1:9711,raftmq-2:9711,raftmq-3:9711
 #   RocketMQ clients  127.0.0.1:9876;127.0.0.1:9877;127.0.0.1:9878    raftmq-1:9876;raftmq-2:9876;raftmq-3:9876
+#   gRPC clients      127.0.0.1:8081;127.0.0.1:8082;127.0.0.1:8083    raftmq-1:8081;raftmq-2:8081;raftmq-3:8081
 #
-# If a port is in use on the host, choose another in the environment: CLIENT_PORT, NAMESRV_PORT and BROKER_PORT for node 1,
-# and the same names with _2 and _3 for the others.
+# If a port is in use on the host, choose another in the environment: CLIENT_PORT, NAMESRV_PORT, BROKER_PORT and GRPC_PORT for
+# node 1, and the same names with _2 and _3 for the others.
 name: raftmq
 
 x-node: &node
@@ -42,6 +43,7 @@ services:
       - "127.0.0.1:${CLIENT_PORT:-9711}:19711"
       - "127.0.0.1:${NAMESRV_PORT:-9876}:19876"
       - "127.0.0.1:${BROKER_PORT:-10911}:20911"
+      - "127.0.0.1:${GRPC_PORT:-8081}:8081"
       - "9713:9713"
     environment:
       <<: *environment
@@ -56,6 +58,7 @@ services:
       - "127.0.0.1:${CLIENT_PORT_2:-9721}:19711"
       - "127.0.0.1:${NAMESRV_PORT_2:-9877}:19876"
       - "127.0.0.1:${BROKER_PORT_2:-10921}:20911"
+      - "127.0.0.1:${GRPC_PORT_2:-8082}:8081"
     environment:
       <<: *environment
       RAFTMQ_LISTENER_HOST_ADVERTISED_PORT: "${CLIENT_PORT_2:-9721}"
@@ -69,6 +72,7 @@ services:
       - "127.0.0.1:${CLIENT_PORT_3:-9731}:19711"
       - "127.0.0.1:${NAMESRV_PORT_3:-9878}:19876"
       - "127.0.0.1:${BROKER_PORT_3:-10931}:20911"
+      - "127.0.0.1:${GRPC_PORT_3:-8083}:8081"
     environment:
       <<: *environment
       RAFTMQ_LISTENER_HOST_ADVERTISED_PORT: "${CLIENT_PORT_3:-9731}"

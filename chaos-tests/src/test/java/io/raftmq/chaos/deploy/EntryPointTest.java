@@ -38,6 +38,7 @@ class EntryPointTest {
                         advertised.host=raftmq-12.example
                         cluster.initial=12@raftmq-12.example:9712:9711
                         rocketmq.namesrv.port=9876
+                        grpc.port=8081
                         rocketmq.port-fallback=true
                         """);
     }

@@ -62,6 +62,7 @@ class PackagingTest {
         assertThat(map(compose.get("volumes"))).hasSize(3);
         for (Object service : services.values()) {
             assertPublishesItsHostListener(map(service));
+            assertThat(withDefaults(map(service).get("ports"))).containsPattern("127.0.0.1:808[123]:8081");
         }
     }
 
