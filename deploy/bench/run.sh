@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Measurements against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq|gateway key=value... [then key=value...]...
+# Measurements against a cluster that runs. usage: run.sh pipe|raftmq|kafka|rocketmq|gateway|grpc|proxy key=value... [then key=value...]...
 # A JSON line is appended to out=FILE for each. The keys are told in src/core and src/pipe.
 # "gateway" is RaftMQ through RocketMQ's client, at the name servers in RAFTMQ_BENCH_NAMESRV.
+# "grpc" is RaftMQ through RocketMQ's gRPC client, at RAFTMQ_BENCH_GRPC as well; "proxy" is RocketMQ through that client.
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . peers/env.sh
 . ./at-exit.sh
@@ -10,6 +11,7 @@ shift
 driver=$peer
 jars=$PEERS_HOME/lib/$peer
 pids=$PEERS_HOME/$peer/pids
+also=
 case $peer in
   pipe) main=peers.BarePipe own="dir=$PEERS_HOME/pipe" ;;
   raftmq) main="peers.Bench peers.RaftMqDriver" jars=$RAFTMQ_LIB pids=$RAFTMQ_BENCH_DIR own="bootstrap=$RAFTMQ_BENCH_BOOTSTRAP" ;;
@@ -19,14 +21,19 @@ case $peer in
     peer=raftmq driver=rocketmq jars=$PEERS_HOME/lib/rocketmq pids=$RAFTMQ_BENCH_DIR
     main="peers.Bench peers.RocketDriver" own="namesrv=${RAFTMQ_BENCH_NAMESRV:?}"
     ;;
+  grpc) peer=raftmq pids=$RAFTMQ_BENCH_DIR driver=grpc own="namesrv=${RAFTMQ_BENCH_NAMESRV:?} endpoints=${RAFTMQ_BENCH_GRPC:?}" ;;
+  proxy) peer=rocketmq pids=$PEERS_HOME/rocketmq/pids driver=grpc own="rmqNsPort=$RMQ_NS_PORT endpoints=127.0.0.1:$RMQ_PROXY_PORT" ;;
 esac
+if [ "$driver" = grpc ]; then
+  main="peers.Bench peers.GrpcDriver" jars=$PEERS_HOME/lib/grpc also=":$PEERS_HOME/classes/rocketmq:$PEERS_HOME/lib/rocketmq/*"
+fi
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
 mkdir -p "$PEERS_HOME/client"
 # shellcheck disable=SC2086
 timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP" -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UsePerfData $OPENS \
   -Duser.home="$PEERS_HOME/client" -Drocketmq.client.logRoot="$PEERS_HOME/client/logs" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
-  -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$driver:$jars/*:$histograms" $main \
+  -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$driver:$jars/*:$histograms$also" $main \
   peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >/dev/null &
 # timeout has a process group of its own, which a terminal's Ctrl-C does not reach; what it is told, it passes on to all in it.
 at_exit end_jobs

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Brings the peers' jars from Maven Central into $PEERS_HOME/lib and compiles the load generator and its drivers into
-# $PEERS_HOME/classes. usage: fetch.sh kafka|rocketmq|raftmq|pipe ...     (RAFTMQ_LIB: RaftMQ's jars; without it nothing is compiled)
+# $PEERS_HOME/classes. usage: fetch.sh kafka|rocketmq|grpc|raftmq|pipe ...   (grpc after rocketmq)
+# (RAFTMQ_LIB: RaftMQ's jars; without it nothing is compiled)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 . ./env.sh
@@ -22,9 +23,10 @@ rm -rf "$PEERS_HOME/classes/core" "$PEERS_HOME/classes/report"
 javac -nowarn -d "$PEERS_HOME/classes/report" -cp "$RAFTMQ_LIB/*" "$SRC"/report/*.java
 javac -nowarn -d "$PEERS_HOME/classes/core" -cp "$histograms" "$SRC"/core/*.java
 for peer in "$@"; do
-  jars=$PEERS_HOME/lib/$peer
-  [ "$peer" != raftmq ] || jars=$RAFTMQ_LIB
+  jars="$PEERS_HOME/lib/$peer/*"
+  [ "$peer" != raftmq ] || jars="$RAFTMQ_LIB/*"
+  [ "$peer" != grpc ] || jars="$jars:$PEERS_HOME/classes/rocketmq:$PEERS_HOME/lib/rocketmq/*"
   rm -rf "$PEERS_HOME/classes/$peer"
-  javac -nowarn -d "$PEERS_HOME/classes/$peer" -cp "$PEERS_HOME/classes/core:$jars/*:$histograms" "$SRC/$peer"/*.java 2>&1 |
+  javac -nowarn -d "$PEERS_HOME/classes/$peer" -cp "$PEERS_HOME/classes/core:$jars:$histograms" "$SRC/$peer"/*.java 2>&1 |
     grep -v '^Note:\|^warning:\|^[0-9]* warning' || true
 done

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Push consumption of the backlog that {@link SyncSends} left, by one new group after another. A turn is timed from its
  * first delivery to its last, which leaves out the consumer's start. The rate is the median turn's; CPU time covers all
- * turns. Options: topic=, turns=, warmSecs=, maxSecs=
+ * turns. Options: topic=, turns=, warmSecs=, warmTurns= (at most), maxSecs=
  */
 final class Drain {
     private final int count;
@@ -33,7 +33,8 @@ final class Drain {
             throw new IllegalStateException("topic " + topic + " has no backlog: mode=sync must fill it first");
         }
         Bench.Length warmUp = Bench.forSeconds(Bench.i("warmSecs", 0));
-        while (warmUp.takes(0, System.nanoTime())) {
+        int warmTurns = Bench.i("warmTurns", Integer.MAX_VALUE);
+        for (int turn = 0; turn < warmTurns && warmUp.takes(0, System.nanoTime()); turn++) {
             new Drain(count).consume(driver, topic);
         }
         double[] rates = new double[Bench.i("turns", 5)];

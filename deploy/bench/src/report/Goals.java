@@ -20,6 +20,9 @@ final class Goals {
     /** The labels of the suite "gateway" begin with this. */
     static final String GATEWAY = "rocketmq-client: ";
 
+    /** And those of the suite "grpc" with this. */
+    static final String GRPC = "rocketmq-client-java: ";
+
     private static final String NOT_JUDGED = "**not judged**";
     private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
     private static final String RAFTMQ = "raftmq";
@@ -79,6 +82,7 @@ final class Goals {
         goals.partitions();
         goals.backlog();
         goals.gateway();
+        goals.grpc();
         goals.mishaps(runs);
         return goals.rows;
     }
@@ -167,6 +171,14 @@ final class Goals {
         atLeast(1, GATEWAY + "push consumption, rate against RocketMQ's", backlog.overMostOf(rocketMq, RATE));
         atMost(0.5, GATEWAY + "total RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "totalRssMiB"));
         atMost(0.5, GATEWAY + "anonymous RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "anonymousRssMiB"));
+    }
+
+    private void grpc() {
+        List<String> proxy = List.of("rocketmq");
+        Workload sends = new Workload(GRPC + "32 threads of synchronous 1 KiB sends");
+        Workload backlog = new Workload(GRPC + "push consumption of a backlog");
+        atLeast(1, GRPC + "synchronous sends, rate against RocketMQ's", sends.overMostOf(proxy, RATE));
+        atLeast(1, GRPC + "push consumption, rate against RocketMQ's", backlog.overMostOf(proxy, RATE));
     }
 
     private void atLeast(double bound, String what, Reading reading) {

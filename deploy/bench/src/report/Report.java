@@ -97,7 +97,7 @@ public final class Report {
     private final List<JsonNode> all = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
     private final List<String> cold = new ArrayList<>();
-    /** The heap limits of each broker's servers in the suite "gateway". */
+    /** A line for each broker in the suites "gateway" and "grpc": its durability and its servers' heap limits. */
     private final Map<String, String> heaps = new LinkedHashMap<>();
 
     public static void main(String[] files) throws Exception {
@@ -120,7 +120,12 @@ public final class Report {
             return;
         }
         if (run.has("heaps")) {
-            heaps.put(run.path("peer").asText(), run.path("heaps").asText());
+            String peer = run.path("peer").asText();
+            boolean grpc = run.path("label").asText().startsWith(Goals.GRPC);
+            heaps.put(
+                    peer + " with " + (grpc ? Goals.GRPC : Goals.GATEWAY),
+                    (grpc && peer.equals("rocketmq") ? "one proxy, " : "") + GATEWAY_DURABILITY.get(peer) + "; heap limits: "
+                            + run.path("heaps").asText());
         }
         double compiling = run.path("compilingS").asDouble() / run.path("seconds").asDouble(Double.NaN);
         if (compiling > WARM) {
@@ -170,11 +175,12 @@ public final class Report {
         StringBuilder text = new StringBuilder(begin + "smallest / median / largest of all rounds" + end);
         List<String> ran = List.of("pipe", "raftmq", "kafka", "rocketmq").stream()
                 .filter(peer -> runs.entrySet().stream()
-                        .anyMatch(run -> !run.getKey().startsWith(Goals.GATEWAY) && run.getValue().containsKey(peer)))
+                        .anyMatch(run -> !run.getKey().startsWith(Goals.GATEWAY)
+                                && !run.getKey().startsWith(Goals.GRPC)
+                                && run.getValue().containsKey(peer)))
                 .toList();
         ran.forEach(peer -> text.append(begin).append(peer).append(": ").append(DURABILITY.get(peer)).append(end));
-        heaps.forEach((peer, limits) -> text.append(
-                begin + peer + " with rocketmq-client: " + GATEWAY_DURABILITY.get(peer) + "; heap limits: " + limits + end));
+        heaps.forEach((who, setup) -> text.append(begin + who + setup + end));
         if (!heaps.isEmpty()) {
             text.append(begin).append(MEMORY).append(end);
         }
