@@ -589,6 +589,7 @@
       <modules>
         <module>chaos-tests/rocketmq/client-5</module>
         <module>chaos-tests/rocketmq/client-4</module>
+        <module>chaos-tests/rocketmq/grpc</module>
       </modules>
       <properties>
         <test.surefire.skip>true</test.surefire.skip>

@@ -137,6 +137,8 @@
                 <systemPropertyVariables>
                   <chaos.rocketmq.faults>200</chaos.rocketmq.faults>
                   <chaos.rocketmq.minutes>120</chaos.rocketmq.minutes>
+                  <chaos.grpc.faults>100</chaos.grpc.faults>
+                  <chaos.grpc.minutes>60</chaos.grpc.minutes>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

@@ -10,7 +10,6 @@
   </parent>
   <artifactId>rocketmq-grpc-tests</artifactId>
   <name>RaftMQ tests with RocketMQ's gRPC clients</name>
-  <description>Broker.java and ClientEnvironment.java are symbolic links to those of client-5.</description>
 
   <dependencies>
     <!-- With its dependencies: the gRPC client relocates its own Netty and Protobuf, and the classic one runs on ours. -->
@@ -32,4 +31,33 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Shares the harness of client-5, but not its tests. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../client-5/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/Broker.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/ChaosRun.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/ClientEnvironment.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/GuardedBroker.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/Loops.java</testInclude>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

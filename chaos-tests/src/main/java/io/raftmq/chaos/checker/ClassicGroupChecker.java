@@ -72,7 +72,7 @@ public final class ClassicGroupChecker {
             return;
         }
         Set<String> members = processingQueue.computeIfAbsent(call.queue(), queue -> new HashSet<>());
-        if (!members.isEmpty()) {
+        if (call.queue() != ClassicEvent.NO_QUEUE && !members.isEmpty()) {
             findings.add(
                     Kind.TWO_HOLDERS,
                     stamp,

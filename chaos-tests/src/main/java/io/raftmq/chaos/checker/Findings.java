@@ -21,7 +21,7 @@ public final class Findings {
         add(kind, null, description);
     }
 
-    void add(Kind kind, @Nullable Stamp about, String description) {
+    public void add(Kind kind, @Nullable Stamp about, String description) {
         if (counts.merge(kind, 1L, Long::sum) <= SHOWN_PER_KIND) {
             shown.add(new Anomaly(kind, about, description));
         }

@@ -62,6 +62,11 @@ public final class ClusterLayout {
                 .collect(Collectors.joining(";"));
     }
 
+    /** The endpoints for RocketMQ's gRPC clients. */
+    public String grpcEndpoints() {
+        return nodes.stream().map(node -> node.host() + ":" + node.grpcPort()).collect(Collectors.joining(";"));
+    }
+
     void serveRocketMq() {
         rocketMq = true;
     }
@@ -85,6 +90,7 @@ public final class ClusterLayout {
         if (rocketMq) {
             keys.put("rocketmq.namesrv.port", String.valueOf(node.nameServerPort()));
             keys.put("rocketmq.broker.port", String.valueOf(node.rocketMqBrokerPort()));
+            keys.put("grpc.port", String.valueOf(node.grpcPort()));
             keys.put("rocketmq.transaction-check-interval", "2s");
         }
         keys.putAll(settings);

@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePorts {
     private static final int LOWEST = 20_000;
     private static final int HIGHEST = 32_000;
-    private static final int SPAN = 50;
+    private static final int SPAN = 60;
     private static final int TRIES = 500;
 
     private FreePorts() {}

@@ -45,6 +45,11 @@ public record NodeLayout(int id, String host, int clientPort, int raftPort, int 
         return clientPort + 40;
     }
 
+    /** Its port for RocketMQ's gRPC clients. */
+    public int grpcPort() {
+        return clientPort + 50;
+    }
+
     /** Its client endpoint. */
     public String client() {
         return host + ":" + clientPort;

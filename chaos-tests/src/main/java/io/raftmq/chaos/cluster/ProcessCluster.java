@@ -92,6 +92,7 @@ public final class ProcessCluster implements Cluster {
             for (NodeLayout node : layout.nodes()) {
                 network.openForClients(node.id(), node.nameServerPort());
                 network.openForClients(node.id(), node.rocketMqBrokerPort());
+                network.openForClients(node.id(), node.grpcPort());
             }
         }
     }

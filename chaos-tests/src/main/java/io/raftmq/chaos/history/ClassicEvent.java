@@ -5,6 +5,9 @@ public sealed interface ClassicEvent extends Event {
     /** The key of a message that was not sent with a selector. */
     int NO_KEY = -1;
 
+    /** The queue of a gRPC client's message: its members own no queues. */
+    int NO_QUEUE = -1;
+
     /** The two groups that consume every message, by the kind of their listeners. */
     enum Group {
         CONCURRENT,

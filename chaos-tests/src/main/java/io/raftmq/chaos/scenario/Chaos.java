@@ -71,7 +71,7 @@ public final class Chaos implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             description =
-                    "log, group, stream, transaction, timer, lane, retry, claim, metadata, lifecycle, rocketmq; default: all but the last two, and with replication faults log and group")
+                    "log, group, stream, transaction, timer, lane, retry, claim, metadata, lifecycle, rocketmq, grpc; default: all but the last three, and with replication faults log and group")
     private @Nullable List<String> workload;
 
     @Option(
@@ -137,10 +137,15 @@ public final class Chaos implements Callable<Integer> {
         List<FaultKind> asked = askedFaults();
         List<WorkloadKind> workloads = workloads(asked);
         RoundPlan.requireCompatible(asked, workloads);
-        boolean rocketMq = workloads.contains(WorkloadKind.ROCKETMQ);
-        if (rocketMq) {
-            RocketMqWorkload.requireClients();
+        List<WorkloadKind> rocketMq = workloads.stream()
+                .filter(WorkloadKind::needsRocketMq)
+                .distinct()
+                .toList();
+        if (rocketMq.size() > 1) {
+            throw new IllegalArgumentException(
+                    "the rocketmq and grpc workloads cannot be combined; run them separately");
         }
+        rocketMq.forEach(kind -> RocketMqWorkload.requireClients(kind.text()));
         Path directory = Files.createTempDirectory("raftmq-chaos-");
         List<FaultKind> kinds = kinds(asked, directory);
         SoakReport told =
@@ -152,7 +157,7 @@ public final class Chaos implements Callable<Integer> {
             // Whatever ends this process short of kill -9, no node outlives it, none that is frozen, and no mount.
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "close-cluster"));
             say("seed " + first + "; starting " + nodes + " nodes in " + directory);
-            if (rocketMq) {
+            if (!rocketMq.isEmpty()) {
                 cluster.serveRocketMq();
             }
             cluster.start();

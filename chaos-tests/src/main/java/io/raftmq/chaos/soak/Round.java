@@ -8,6 +8,7 @@ import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.history.Event;
 import io.raftmq.chaos.history.Event.Restless;
 import io.raftmq.chaos.history.History;
+import io.raftmq.chaos.history.Sends;
 import io.raftmq.chaos.nemesis.Blow;
 import io.raftmq.chaos.nemesis.FaultKind;
 import io.raftmq.chaos.nemesis.Nemesis;
@@ -86,6 +87,7 @@ public final class Round {
         Site site = new Site(
                 cluster.bootstrap(),
                 cluster.layout().nameServers(),
+                cluster.layout().grpcEndpoints(),
                 name,
                 plan.seed(),
                 epoch,
@@ -242,6 +244,10 @@ public final class Round {
         Map<String, Trace> traces = new LinkedHashMap<>();
         for (Workload workload : workloads) {
             Findings findings = judge(workload);
+            if (workload.name().equals(WorkloadKind.GRPC.text())) {
+                findings.addAll(FailedSends.duringKills(
+                        blows, Sends.of(workload.history().events())));
+            }
             traces.put(
                     workload.name(),
                     new Trace(workload.acked(), workload.history().events(), findings));

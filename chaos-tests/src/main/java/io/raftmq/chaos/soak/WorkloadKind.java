@@ -40,13 +40,20 @@ public enum WorkloadKind {
     /** Consumers and topics that come and go. It starts processes of its own, and runs only when it is named. */
     LIFECYCLE,
     /** RocketMQ's own clients. It needs their jars, and runs only when it is named. */
-    ROCKETMQ;
+    ROCKETMQ,
+    /** Likewise, RocketMQ's gRPC client. */
+    GRPC;
 
     /** Those that run unless others are named. */
     public static List<WorkloadKind> defaults() {
         return Arrays.stream(values())
-                .filter(kind -> kind != LIFECYCLE && kind != ROCKETMQ)
+                .filter(kind -> kind != LIFECYCLE && !kind.needsRocketMq())
                 .toList();
+    }
+
+    /** Whether it runs a client of RocketMQ. */
+    public boolean needsRocketMq() {
+        return this == ROCKETMQ || this == GRPC;
     }
 
     /** A new one; it is not started. */
@@ -62,7 +69,8 @@ public enum WorkloadKind {
             case CLAIM -> new ClaimWorkload(site);
             case METADATA -> new MetadataWorkload(site);
             case LIFECYCLE -> new LifecycleWorkload(site);
-            case ROCKETMQ -> new RocketMqWorkload(site);
+            case ROCKETMQ -> RocketMqWorkload.classic(site);
+            case GRPC -> RocketMqWorkload.grpc(site);
         };
     }
 

@@ -25,6 +25,8 @@ import java.util.Set;
  * began GROUP MEMBER STAMP QUEUE KEY ended GROUP MEMBER STAMP QUEUE SUCCEEDED
  * sampling NODE                      sampled NODE GROUP QUEUE OFFSET
  * </pre>
+ *
+ * The gRPC client has neither queues nor offsets, and reports -1 for both.
  */
 final class RocketMqReports {
     private final History history;

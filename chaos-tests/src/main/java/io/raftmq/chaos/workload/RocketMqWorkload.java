@@ -6,12 +6,16 @@ import io.raftmq.chaos.checker.ClassicGroupChecker;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
 import io.raftmq.chaos.cluster.ClusterException;
+import io.raftmq.chaos.history.ClassicEvent;
 import io.raftmq.chaos.history.Event.Restless;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.RetryPolicy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,21 +27,36 @@ public final class RocketMqWorkload extends OneTopicWorkload {
     /** Environment variable: a Java argument file with the class path and main class of that process. */
     private static final String CLIENTS = "RAFTMQ_ROCKETMQ_CLIENTS";
 
+    private static final String GRPC = "grpc";
+
+    private final String addresses;
     private final RocketMqReports reports;
     private @Nullable Process process;
     private volatile @Nullable String failure;
 
-    public RocketMqWorkload(Site site) {
-        super(site, "rocketmq");
+    private RocketMqWorkload(Site site, String name, String addresses) {
+        super(site, name);
+        this.addresses = addresses;
         this.reports = new RocketMqReports(history, this::countAcked);
     }
 
+    /** With the classic client. */
+    public static RocketMqWorkload classic(Site site) {
+        return new RocketMqWorkload(site, "rocketmq", site.nameServers());
+    }
+
+    /** With the gRPC client. */
+    public static RocketMqWorkload grpc(Site site) {
+        return new RocketMqWorkload(site, GRPC, site.grpcEndpoints());
+    }
+
     /** @throws IllegalArgumentException if this run was not given the clients */
-    public static Path requireClients() {
+    public static Path requireClients(String workload) {
         String file = System.getenv(CLIENTS);
         if (file == null || !Files.isReadable(Path.of(file))) {
             throw new IllegalArgumentException(
-                    "the rocketmq workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest (see docs/testing.md)");
+                    "the " + workload
+                            + " workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest or GrpcChaosTest (see docs/testing.md)");
         }
         return Path.of(file);
     }
@@ -45,12 +64,22 @@ public final class RocketMqWorkload extends OneTopicWorkload {
     @Override
     public void start() {
         createTopic();
+        if (name().equals(GRPC)) {
+            // By default a failed message returns after 10 s, and one that a killed node had leased after a minute.
+            GroupSettings quick = GroupSettings.unchanged()
+                    .withRetry(RetryPolicy.fixed(Duration.ofMillis(200)))
+                    .withMaxAttempts(100)
+                    .withConsumeTimeout(Duration.ofSeconds(4));
+            for (ClassicEvent.Group each : ClassicEvent.Group.values()) {
+                client.admin().alterGroup(topic + "-" + each, quick);
+            }
+        }
         try {
             Process started = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
-                            "@" + requireClients(),
-                            site.nameServers(),
+                            "@" + requireClients(name()),
+                            addresses,
                             topic,
                             Integer.toString(Site.PARTITIONS),
                             Long.toString(site.seed()),

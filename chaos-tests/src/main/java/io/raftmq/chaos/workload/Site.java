@@ -10,6 +10,7 @@ import java.util.Random;
  *
  * @param bootstrap the cluster's address
  * @param nameServers its address for RocketMQ clients, if it serves them
+ * @param grpcEndpoints likewise for RocketMQ's gRPC clients
  * @param run part of every name, so that runs on one cluster do not meet
  * @param seed of everything that is drawn
  * @param epoch the beginning of all histories, in {@link System#nanoTime()}
@@ -20,6 +21,7 @@ import java.util.Random;
 public record Site(
         String bootstrap,
         String nameServers,
+        String grpcEndpoints,
         String run,
         long seed,
         long epoch,

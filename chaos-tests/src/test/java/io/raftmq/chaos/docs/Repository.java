@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files of the checkout, without build output. */
+/** The files of the checkout, without build output and installed packages. */
 final class Repository {
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -64,7 +64,7 @@ final class Repository {
             } else if (entry.isDirectory()
                     && (top
                             ? DIRECTORIES.contains(entry.getName())
-                            : !entry.getName().equals("target"))) {
+                            : !entry.getName().matches("target|node_modules"))) {
                 collect(entry, files);
             }
         }

@@ -23,6 +23,7 @@ class ChaosTest {
                 "--faults replication,kill | replication faults cannot be combined",
                 "--faults corrupt --workload metadata | the metadata workload uses single-replica topics",
                 "--workload rocketmq | the rocketmq workload needs RocketMQ",
+                "--workload rocketmq,grpc | the rocketmq and grpc workloads cannot be combined",
                 "--nodes 2 | --nodes must be 3 to 9, not 2",
                 "--round-minutes 600 | --pace times --round-minutes must be at most",
             })

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SiteTest {
     private static Duration surelyHeld(boolean clocksDiffer) {
-        return new Site("", "", "", 1, 0, 1, 1, clocksDiffer).surelyHeld(Duration.ofSeconds(3));
+        return new Site("", "", "", "", 1, 0, 1, 1, clocksDiffer).surelyHeld(Duration.ofSeconds(3));
     }
 
     @Test

@@ -6,10 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
@@ -45,18 +41,7 @@ class GuardTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         assumeTrue(Broker.isRaftMq());
-        Path key = Files.writeString(dir.resolve("key"), "the-key-of-this-test-cluster-0123456789\n");
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        writeCertificate(dir);
-        broker = Broker.start(
-                "guard",
-                1,
-                "access=require",
-                "access.key-file=" + key,
-                "client.tls=require",
-                "client.tls.certificate=" + dir.resolve("node.pem"),
-                "client.tls.key=" + dir.resolve("node.key"),
-                "client.tls.authority=" + dir.resolve("node.pem"));
+        broker = GuardedBroker.start("guard", dir);
         String secret = Files.writeString(dir.resolve("secret"), SECRET + "\n").toString();
         broker.raftmq("user", "create", "root", "--administrator", "--signing-secret-file", secret);
         assertThat(broker.raftmq(
@@ -83,29 +68,6 @@ class GuardTest {
             broker.close();
             assertThat(broker.logs()).doesNotContain("geheim", "internal error");
         }
-    }
-
-    private static void writeCertificate(Path dir) throws Exception {
-        Path store = dir.resolve("node.p12");
-        List<String> keytool = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store.toString()));
-        keytool.addAll(
-                List.of("-genkeypair -alias node -keyalg EC -dname CN=node -ext san=ip:127.0.0.1 -storepass password"
-                        .split(" ")));
-        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
-        char[] password = "password".toCharArray();
-        KeyStore keys = KeyStore.getInstance(store.toFile(), password);
-        Files.writeString(
-                dir.resolve("node.pem"),
-                pem("CERTIFICATE", keys.getCertificate("node").getEncoded()));
-        Files.writeString(
-                dir.resolve("node.key"),
-                pem("PRIVATE KEY", keys.getKey("node", password).getEncoded()));
-    }
-
-    private static String pem(String label, byte[] der) {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + label
-                + "-----\n";
     }
 
     private static RPCHook hook(String user, String secret) {

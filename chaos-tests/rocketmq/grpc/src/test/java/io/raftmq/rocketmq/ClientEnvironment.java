@@ -1,1 +1,0 @@
-../../../../../../../client-5/src/test/java/io/raftmq/rocketmq/ClientEnvironment.java
