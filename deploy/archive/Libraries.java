@@ -29,7 +29,12 @@ public final class Libraries {
     private static final Pattern UNSUPPORTED_SYSTEM = Pattern.compile("musl|bsd|sunos|\\.dll$");
     private static final Pattern LEGAL = Pattern.compile("(?i)(license|notice|copying)[^/.]*(\\.txt|\\.md)?$");
 
-    private record Component(Pattern jars, String license, String holder, String sources) {
+    private record Component(Pattern jars, String license, String file, String sources) {
+        /** Anything but the name of a text file means that the project has no file of its own. */
+        boolean hasFile() {
+            return file.endsWith(".txt");
+        }
+
         static Component parse(String line) {
             String[] fields = line.split(" \\| ");
             return new Component(Pattern.compile("(" + fields[0] + ")-\\d.*"), fields[1], fields[2], fields[3]);
@@ -48,8 +53,8 @@ public final class Libraries {
                 .map(Component::parse)
                 .toList();
         List<String> problems = new ArrayList<>();
-        StringBuilder list = new StringBuilder("The libraries in lib/: license, copyright holder or project, and sources.\n"
-                + "The license texts are in this directory, and the jars' own license and notice files in bundled/.\n");
+        StringBuilder list = new StringBuilder("The libraries in lib/: license and sources of each project in a jar.\n"
+                + "License texts and copyright notices are in this directory, and those from inside the jars in bundled/.\n");
         for (Path jar : jars(args[3])) {
             String name = jar.getFileName().toString();
             if (List.of("raft-store", "client", "meta", "broker-node", "chaos-tests")
@@ -63,15 +68,19 @@ public final class Libraries {
             if (inside.isEmpty()) {
                 problems.add(name + " has no license on record; add a line to " + table);
             }
+            copy(jar, lib);
+            Path bundled = licenses.resolve("bundled").resolve(name.replaceFirst("\\.jar$", ""));
+            extractLegalFiles(jar, bundled);
             list.append('\n').append(name).append('\n');
             for (Component component : inside) {
-                list.append("    " + component.license() + "; " + component.holder() + "; " + component.sources() + "\n");
-                if (!Files.exists(licenses.resolve(component.license() + ".txt"))) {
-                    problems.add(name + " needs " + component.license() + ".txt in " + table.resolveSibling("licenses"));
+                list.append("    " + component.license() + "; " + component.sources())
+                        .append(component.hasFile() ? "; see " + component.file() + "\n" : "\n");
+                String text = component.hasFile() ? component.file() : component.license() + ".txt";
+                if (!Files.exists(licenses.resolve(text)) && (component.hasFile() || !Files.exists(bundled))) {
+                    problems.add(name + " needs its license text in " + table.resolveSibling("licenses")
+                            + ", which has no " + text);
                 }
             }
-            copy(jar, lib);
-            extractLegalFiles(jar, licenses.resolve("bundled").resolve(name.replaceFirst("\\.jar$", "")));
         }
         Files.writeString(licenses.resolve("THIRD-PARTY.txt"), list);
         problems.forEach(System.err::println);

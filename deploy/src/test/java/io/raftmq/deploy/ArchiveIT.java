@@ -70,6 +70,8 @@ class ArchiveIT {
                 .allMatch(name -> list.contains(name + "\n    "));
         assertThat(home.resolve("licenses/bundled"))
                 .isDirectoryRecursivelyContaining("glob:**/commons-io-*/NOTICE.txt");
+        assertThat(list).contains("; see grpc-NOTICE.txt");
+        assertThat(home.resolve("licenses/grpc-NOTICE.txt")).content().contains("The gRPC Authors");
     }
 
     @Test
@@ -87,6 +89,17 @@ class ArchiveIT {
         assertThat(home.resolve("systemd/raftmq.service")).content().contains("ExecStart=/opt/raftmq/bin/raftmq ");
         assertThat(List.of("conf/node.properties", "monitoring/alerts.yml", "docs/operations/deploy.md", "LICENSE"))
                 .allMatch(file -> Files.exists(home.resolve(file)));
+    }
+
+    @Test
+    void theChartHasThisVersionAndItsOwnCopyOfTheAlerts() {
+        Path chart = home.resolve("helm/raftmq");
+        assertThat(chart.resolve("Chart.yaml"))
+                .content()
+                .contains("\nversion: " + VERSION + "\n", "\nappVersion: \"" + VERSION + "\"\n");
+        Path alerts = chart.resolve("files/alerts.yml");
+        assertThat(Files.isSymbolicLink(alerts)).isFalse();
+        assertThat(alerts).hasSameTextualContentAs(home.resolve("monitoring/alerts.yml"));
     }
 
     @Test

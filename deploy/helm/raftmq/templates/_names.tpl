@@ -1,0 +1,53 @@
+{{- define "raftmq.name" -}}
+{{- ternary .Release.Name (printf "%s-raftmq" .Release.Name) (contains "raftmq" .Release.Name) -}}
+{{- end }}
+
+{{/* Pod N is reachable as NAME-N.<this>. */}}
+{{- define "raftmq.nodeDomain" -}}
+{{ include "raftmq.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "raftmq.serviceHost" -}}
+{{ include "raftmq.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* Every name of the client Service and the console, separated by commas. */}}
+{{- define "raftmq.serviceNames" -}}
+{{- $name := include "raftmq.name" . -}}
+{{- $inNamespace := printf "%s.%s" $name .Release.Namespace -}}
+{{- concat (list $name $inNamespace (printf "%s.svc" $inNamespace) (include "raftmq.serviceHost" .)) .Values.console.hosts | join "," -}}
+{{- end }}
+
+{{- define "raftmq.labels" -}}
+app.kubernetes.io/name: raftmq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "raftmq.nodeLabels" -}}
+app.kubernetes.io/name: raftmq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{- define "raftmq.keySecret" -}}
+{{ .Values.auth.existingSecret | default (printf "%s-cluster-key" (include "raftmq.name" .)) }}
+{{- end }}
+
+{{- define "raftmq.adminSecret" -}}
+{{ .Values.auth.admin.existingSecret | default (printf "%s-admin" (include "raftmq.name" .)) }}
+{{- end }}
+
+{{/* Takes (list ROOT "raft") or (list ROOT "client"). */}}
+{{- define "raftmq.tlsSecret" -}}
+{{- $root := first . -}}
+{{ (get $root.Values.tls (last .)).existingSecret | default (printf "%s-%s-tls" (include "raftmq.name" $root) (last .)) }}
+{{- end }}
+
+{{/* The ports that are in use, by name, as YAML. */}}
+{{- define "raftmq.ports" -}}
+{{- $ports := .Values.ports -}}
+{{- if not .Values.rocketmq.enabled }}{{ $ports = omit $ports "namesrv" "broker" }}{{ end -}}
+{{- if not .Values.grpc.enabled }}{{ $ports = omit $ports "grpc" }}{{ end -}}
+{{- toYaml $ports -}}
+{{- end }}

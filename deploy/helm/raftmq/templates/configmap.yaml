@@ -1,0 +1,19 @@
+{{- $name := include "raftmq.name" . }}
+{{- $nodes := list }}
+{{- range $id := untilStep 1 (add1 .Values.replicas | int) 1 }}
+{{- $nodes = append $nodes (printf "%d@%s-%d.%s:%d:%d" $id $name $id (include "raftmq.nodeDomain" $) (int $.Values.ports.raft) (int $.Values.ports.client)) }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "raftmq.labels" . | nindent 4 }}
+data:
+  {{- /*
+  Every node is listed, so a cluster forms only if all volumes are empty. The list is here and not in the pod
+  template, so that scaling restarts no node.
+  */}}
+  cluster.initial: {{ join "," $nodes | quote }}
+  node.properties: |
+    {{- include "raftmq.configFile" . | nindent 4 }}

@@ -1,0 +1,23 @@
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "raftmq.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "raftmq.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "raftmq.nodeLabels" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{- include "raftmq.nodeLabels" . | nindent 14 }}
+    - ports:
+        {{- range $port, $number := omit (include "raftmq.ports" . | fromYaml) "raft" }}
+        - port: {{ $number }}
+        {{- if and $.Values.external.enabled (hasKey $.Values.external.containerPorts $port) }}
+        - port: {{ get $.Values.external.containerPorts $port }}
+        {{- end }}
+        {{- end }}
+{{- end }}

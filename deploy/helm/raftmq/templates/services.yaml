@@ -1,0 +1,31 @@
+{{- $name := include "raftmq.name" . }}
+{{- $ports := include "raftmq.ports" . | fromYaml }}
+# Gives each pod its name. Nodes must resolve each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-nodes
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "raftmq.nodeLabels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "raftmq.nodeLabels" . | nindent 4 }}
+  ports:
+    {{- range $port, $number := $ports }}
+    - {name: {{ $port }}, port: {{ $number }}, targetPort: {{ $port }}}
+    {{- end }}
+---
+# The address that clients start from. It leads to ready nodes only.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "raftmq.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "raftmq.nodeLabels" . | nindent 4 }}
+  ports:
+    {{- range $port, $number := omit $ports "raft" }}
+    - {name: {{ $port }}, port: {{ $number }}, targetPort: {{ $port }}}
+    {{- end }}

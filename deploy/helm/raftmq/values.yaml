@@ -1,0 +1,138 @@
+# docs/operations/kubernetes.md explains these values.
+
+# The number of nodes. Pod N is node N.
+replicas: 3
+# An upgrade that lowers replicas is refused unless this is the new number. Drain the nodes above it first.
+confirmScaleIn: 0
+
+# Build the image from container/Dockerfile and push it to your registry.
+image:
+  repository: raftmq
+  tag: "" # default: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names
+
+# Part of each node's address, like the release's name and namespace and ports.raft. None of these can change later.
+clusterDomain: cluster.local
+
+ports:
+  client: 9711
+  raft: 9712
+  http: 9713
+  namesrv: 9876
+  broker: 10911
+  grpc: 8081
+
+rocketmq:
+  enabled: true
+  # How long a stopping node keeps serving connected RocketMQ clients (rocketmq.drain-time).
+  drainSeconds: 35
+
+grpc:
+  enabled: true
+
+console:
+  # Names for http.hosts besides those of the Service, such as an Ingress host.
+  hosts: []
+
+auth:
+  # The setting access: "off", accept or require.
+  mode: require
+  # A Secret with the entry cluster.key. Empty: generated once.
+  existingSecret: ""
+  admin:
+    # A Job creates this administrator unless the user exists. Empty: no Job.
+    name: admin
+    # A Secret with the entry password. Empty: generated once.
+    existingSecret: ""
+
+# Modes: "off", accept, prefer or require. An existing Secret has tls.crt, tls.key and ca.crt. Empty: generated once.
+tls:
+  raft:
+    mode: require
+    existingSecret: ""
+  client:
+    mode: "off"
+    existingSecret: ""
+    # Further names for a generated certificate.
+    extraNames: []
+
+# Access from outside Kubernetes, through a Service for each pod. {id} in host and annotations is the node id.
+external:
+  enabled: false
+  type: LoadBalancer # or NodePort
+  # The name that clients are told, such as mq-{id}.example.com. Empty with NodePort: the IP address of the pod's host.
+  host: ""
+  annotations: {}
+  loadBalancerSourceRanges: []
+  # The listener's ports in the pod.
+  containerPorts:
+    client: 19711
+    namesrv: 19876
+    broker: 20911
+  # With NodePort, node N uses these plus N.
+  nodePortBases:
+    client: 30100
+    namesrv: 30200
+    broker: 30300
+    grpc: 30400
+
+# Further node settings, such as topic.retention.time: 7d. See docs/reference/configuration.md.
+config: {}
+
+resources:
+  requests:
+    cpu: 1
+  limits:
+    # In Mi or Gi. The memory request defaults to the limit.
+    memory: 3Gi
+
+jvm:
+  # 0: half of what remains of the memory limit after 1 GiB.
+  heapMiB: 0
+  options: ""
+
+persistence:
+  size: 50Gi
+  storageClass: "" # empty: the default class
+
+# required: pods stay pending rather than share a host, or spread unevenly over zones. Also: preferred, none.
+spread:
+  hosts: required
+  zones: preferred
+
+# Admits only this release's nodes to the Raft port. The other ports stay open.
+networkPolicy:
+  enabled: true
+
+# These need the Prometheus Operator.
+metrics:
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+  prometheusRule:
+    enabled: false
+    labels: {}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 9710
+  runAsGroup: 9710
+  fsGroup: 9710
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+containerSecurityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+extraEnv: []
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
