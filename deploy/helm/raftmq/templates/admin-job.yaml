@@ -18,11 +18,12 @@ spec:
           while :; do
             output=$(raftmq --json user create "$ADMIN" --administrator --new-password-file /etc/raftmq/admin/password 2>&1)
             status=$?
-            case $output in *USER_EXISTS*) echo "User $ADMIN exists and is left unchanged."; exit 0 ;; esac
-            echo "$output"
-            # Status 3: no node responds yet.
-            [ "$status" -eq 3 ] || exit "$status"
-            sleep 2
+            case $status:$output in
+              *USER_EXISTS*) echo "User $ADMIN exists and is left unchanged."; exit 0 ;;
+              # No node responds yet, or the new cluster has not raised its feature level yet.
+              3:* | *NOT_READY* | *FEATURE_LEVEL*) echo "$output"; sleep 2 ;;
+              *) echo "$output"; exit "$status" ;;
+            esac
           done
       env:
         - {name: ADMIN, value: {{ .Values.auth.admin.name | quote }}}

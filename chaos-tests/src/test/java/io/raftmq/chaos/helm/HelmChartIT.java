@@ -1,0 +1,242 @@
+package io.raftmq.chaos.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.chaos.cluster.FreePorts;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of docs/operations/kubernetes.md against a real API server, with local processes in place of containers. */
+@Tag("cluster")
+@Tag("even-seeds")
+class HelmChartIT {
+    private static final Pattern EXEC = Pattern.compile("kubectl exec raftmq-(\\d) -- (.*)");
+    private static final String UPGRADE = "helm upgrade raftmq deploy/helm/raftmq --reuse-values ";
+
+    @TempDir
+    static Path work;
+
+    private static ControlPlane controlPlane;
+
+    private final Map<Integer, LocalPods.Pod> nodes = new HashMap<>();
+    private Shell shell;
+
+    @BeforeAll
+    static void startControlPlane() throws Exception {
+        controlPlane = new ControlPlane(work);
+        controlPlane.start();
+    }
+
+    @AfterAll
+    static void stopControlPlane() {
+        controlPlane.close();
+    }
+
+    @Test
+    void theApiServerAdmitsTheChartAndAnUpgradeKeepsItsSecrets() throws Exception {
+        shell = controlPlane.namespace("admission");
+        shell.create(customResource("ServiceMonitor") + "---\n" + customResource("PrometheusRule"));
+        Files.writeString(shell.directory().resolve("values.yaml"), example("Install") + example("Clients outside"));
+        run(commands("Install").get(0));
+
+        // No pod is ready, so only a parallel start creates all three. The namespace admits only restricted pods.
+        Shell.await("three nodes and the Job's pod", () -> shell.get("pods").get("items").size() == 4);
+        Shell.await(
+                "the disruption budget to cover the nodes",
+                () -> shell.get("pdb raftmq").at("/status/expectedPods").asInt() == 3);
+        JsonNode node = shell.get("pod raftmq-3");
+        assertThat(LocalPods.named(node.at("/spec/containers/0/env"), "NODE_JVM_OPTS").get("value").asText())
+                .startsWith("-Xmx1536m");
+        JsonNode service = shell.get("service raftmq-3-external");
+        assertThat(service.at("/metadata/annotations").toString()).contains("mq-3.example.com");
+        assertThat(node.at("/metadata/labels").properties()).containsAll(service.at("/spec/selector").properties());
+        assertThat(node.at("/spec/containers/0/ports").findValuesAsText("name"))
+                .containsAll(service.findValuesAsText("targetPort"));
+
+        List<JsonNode> secrets = generatedSecrets();
+        assertThat(secrets).hasSize(6);
+        run(commands("Monitoring").get(0));
+        assertThat(generatedSecrets()).isEqualTo(secrets);
+        assertThat(shell.get("prometheusrule raftmq").findValuesAsText("alert")).contains("RaftmqHalfDown");
+        assertThat(shell.get("service raftmq-nodes").at("/metadata/labels").properties())
+                .containsAll(shell.get("servicemonitor raftmq").at("/spec/selector/matchLabels").properties());
+
+        assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("set confirmScaleIn=2");
+        isRefused("replica=5", "'replica' not allowed");
+        isRefused("resources.limits.memory=1Gi", "give at least 1536Mi");
+        isRefused("'config.cluster\\.initial=x'", "config has cluster.initial");
+        isRefused("external.host=mq.example.com", "must contain {id}");
+    }
+
+    @Test
+    void theRenderedPodsFormOneClusterThatScalesOutAndIn() throws Exception {
+        shell = controlPlane.namespace("mq");
+        int base = FreePorts.base();
+        Files.writeString(
+                shell.directory().resolve("values.yaml"),
+                """
+                ports: {client: %d, raft: %d, http: %d, namesrv: %d, broker: %d, grpc: %d}
+                config: {listen.host: $(HOST_IP), log.segment.bytes: 16777216}
+                resources: {limits: {memory: 1536Mi}}
+                tls: {client: {mode: require}}
+                external:
+                  enabled: true
+                  type: NodePort
+                  host: mq-{id}.test
+                  containerPorts: {client: %d, namesrv: %d, broker: %d}
+                """.formatted(IntStream.range(base, base + 9).boxed().toArray()));
+        String hosts = "127.0.0.1 localhost raftmq.mq.svc.cluster.local\n"
+                + IntStream.rangeClosed(1, 4)
+                        .mapToObj(id -> "127.0.0.%d raftmq-%<d.raftmq-nodes.mq.svc.cluster.local mq-%<d.test\n".formatted(id))
+                        .collect(Collectors.joining());
+        try (LocalPods pods = new LocalPods(shell, hosts)) {
+            List<String> install = commands("Install");
+            run(install.get(0));
+            start(pods, 1, 2);
+            for (LocalPods.Pod waiting : nodes.values()) {
+                waiting.process().await("a live node", () -> waiting.probe("startupProbe") == 200);
+                assertThat(waiting.probe("livenessProbe")).isEqualTo(200);
+                assertThat(waiting.probe("readinessProbe")).isEqualTo(503);
+            }
+            start(pods, 3);
+            Shell.Running job = pods.start("raftmq-admin").process();
+            awaitReady(1, 2, 3);
+            run(install.get(1));
+            Shell.Result created = job.finish();
+            assertThat(created.status()).as(created.output()).isZero();
+            for (JsonNode port : nodes.get(3).container().get("ports")) {
+                new Socket(nodes.get(3).address(), port.get("containerPort").asInt()).close();
+            }
+
+            assertThat(nodes.get(3).process().output())
+                    .content()
+                    .contains("listener.external.advertised.host=mq-3.test", "listener.external.advertised.port=30103");
+
+            List<String> messaging = commands("Send and receive");
+            run(messaging.get(0));
+            String cluster = describeAsAdmin(run(messaging.get(2))).get("clusterId").asText();
+
+            List<String> scaleOut = commands("Add nodes");
+            JsonNode template = shell.get("statefulset raftmq").at("/spec/template");
+            run(scaleOut.get(0));
+            assertThat(shell.get("statefulset raftmq").at("/spec/template")).isEqualTo(template);
+            start(pods, 4);
+            awaitReady(4);
+            run(scaleOut.get(1));
+            assertThat(run(scaleOut.get(2))).contains("cluster " + cluster, "raftmq-1.", "raftmq-4.");
+
+            List<String> scaleIn = commands("Remove a node");
+            run(scaleIn.get(0));
+            Shell.Running leaving = nodes.remove(4).process();
+            leaving.process().destroy();
+            run(scaleIn.get(1));
+            assertThat(leaving.finish().status()).isIn(0, 143);
+            assertThat(run(messaging.get(1))).isEqualTo("hello\n");
+            assertThat(pods.start("raftmq-admin").process().finish().output()).contains("left unchanged");
+            Shell.await("node 4 to be removed", () -> attempt(scaleIn.get(2)).status() == 0);
+            run(scaleIn.get(3));
+        }
+    }
+
+    private JsonNode describeAsAdmin(String password) throws Exception {
+        LocalPods.Pod node = nodes.get(1);
+        JsonNode cluster = new ObjectMapper()
+                .readTree(node.shell()
+                        .run("unset RAFTMQ_KEY_FILE; RAFTMQ_PASSWORD=" + password
+                                + " raftmq --user admin --json cluster describe"));
+        assertThat(cluster.get("nodes")).hasSize(3);
+        return cluster;
+    }
+
+    private void start(LocalPods pods, int... ids) throws Exception {
+        for (int id : ids) {
+            nodes.put(id, pods.start("raftmq-" + id));
+        }
+    }
+
+    /** Reports each node's readiness to the API server, as the kubelet would. */
+    private void awaitReady(int... ids) throws Exception {
+        for (int id : ids) {
+            LocalPods.Pod node = nodes.get(id);
+            node.process().await("node " + id, () -> node.probe("readinessProbe") == 200);
+            shell.run("kubectl patch pod raftmq-" + id + " --subresource=status -p "
+                    + "'{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}'");
+        }
+    }
+
+    private List<JsonNode> generatedSecrets() throws Exception {
+        return shell.get("secrets -l app.kubernetes.io/name=raftmq").findValues("data");
+    }
+
+    private void isRefused(String value, String message) throws Exception {
+        Shell.Result result =
+                shell.attempt("helm template raftmq deploy/helm/raftmq -f values.yaml --set tls.raft.mode=off,tls.client.mode=off --set " + value);
+        assertThat(result.status()).isNotZero();
+        assertThat(result.errors()).contains(message);
+    }
+
+    private String run(String line) throws Exception {
+        Shell.Result result = attempt(line);
+        assertThat(result.status()).as(line + ": " + result).isZero();
+        return result.output();
+    }
+
+    private Shell.Result attempt(String line) throws Exception {
+        Matcher exec = EXEC.matcher(line);
+        return exec.matches()
+                ? nodes.get(Integer.valueOf(exec.group(1))).shell().attempt(exec.group(2))
+                : shell.attempt(line);
+    }
+
+    /** Accepts any content: the Prometheus Operator's own schemas are not at hand. */
+    private static String customResource(String kind) {
+        return """
+                apiVersion: apiextensions.k8s.io/v1
+                kind: CustomResourceDefinition
+                metadata: {name: %1$s.monitoring.coreos.com}
+                spec:
+                  group: monitoring.coreos.com
+                  scope: Namespaced
+                  names: {kind: %2$s, plural: %1$s}
+                  versions:
+                    - name: v1
+                      served: true
+                      storage: true
+                      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                """.formatted(kind.toLowerCase(Locale.ROOT) + "s", kind);
+    }
+
+    private static List<String> commands(String heading) throws IOException {
+        return section(heading)
+                .lines()
+                .filter(line -> line.matches(" {4}(helm|kubectl) .*"))
+                .map(String::strip)
+                .toList();
+    }
+
+    private static String example(String heading) throws IOException {
+        return section(heading).split("```(yaml)?\n", -1)[1];
+    }
+
+    private static String section(String heading) throws IOException {
+        String page = Files.readString(Shell.REPOSITORY.resolve("docs/operations/kubernetes.md"));
+        return page.split("\n## " + heading, -1)[1].split("\n## ", -1)[0];
+    }
+}
