@@ -45,7 +45,8 @@ final class ControlPlane implements AutoCloseable {
                 directory.resolve("accounts.key"),
                 "-----BEGIN PRIVATE KEY-----\n"
                         + Base64.getMimeEncoder()
-                                .encodeToString(keys.generateKeyPair().getPrivate().getEncoded())
+                                .encodeToString(
+                                        keys.generateKeyPair().getPrivate().getEncoded())
                         + "\n-----END PRIVATE KEY-----\n");
         Files.writeString(directory.resolve("tokens.csv"), token + ",test,test,system:masters\n");
         Shell shell = shell("default", directory);
@@ -60,7 +61,9 @@ final class ControlPlane implements AutoCloseable {
                 + " --service-account-issuer=test --service-account-key-file=accounts.key"
                 + " --service-account-signing-key-file=accounts.key --disable-admission-plugins=ServiceAccount");
         servers.add(api);
-        api.await("the API server", () -> shell.attempt("kubectl get --raw /readyz").status() == 0);
+        api.await(
+                "the API server",
+                () -> shell.attempt("kubectl get --raw /readyz").status() == 0);
         servers.add(shell.start("exec kube-controller-manager --kubeconfig=\"$KUBECONFIG\" --secure-port=0"
                 + " --leader-elect=false --controllers=statefulset,job,disruption,pvc-protection"));
     }
@@ -86,7 +89,8 @@ final class ControlPlane implements AutoCloseable {
                 users: [{name: test, user: {token: "%s"}}]
                 contexts: [{name: test, context: {cluster: test, user: test, namespace: %s}}]
                 current-context: test
-                """.formatted(port, directory.resolve("certificates/apiserver.crt"), token, namespace));
+                """.formatted(
+                        port, directory.resolve("certificates/apiserver.crt"), token, namespace));
         return new Shell(home, Map.of("PATH", PATH, "HOME", home.toString(), "KUBECONFIG", kubeconfig.toString()));
     }
 

@@ -57,16 +57,21 @@ class HelmChartIT {
         run(commands("Install").get(0));
 
         // No pod is ready, so only a parallel start creates all three. The namespace admits only restricted pods.
-        Shell.await("three nodes and the Job's pod", () -> shell.get("pods").get("items").size() == 4);
+        Shell.await(
+                "three nodes and the Job's pod",
+                () -> shell.get("pods").get("items").size() == 4);
         Shell.await(
                 "the disruption budget to cover the nodes",
                 () -> shell.get("pdb raftmq").at("/status/expectedPods").asInt() == 3);
         JsonNode node = shell.get("pod raftmq-3");
-        assertThat(LocalPods.named(node.at("/spec/containers/0/env"), "NODE_JVM_OPTS").get("value").asText())
+        assertThat(LocalPods.named(node.at("/spec/containers/0/env"), "NODE_JVM_OPTS")
+                        .get("value")
+                        .asText())
                 .startsWith("-Xmx1536m");
         JsonNode service = shell.get("service raftmq-3-external");
         assertThat(service.at("/metadata/annotations").toString()).contains("mq-3.example.com");
-        assertThat(node.at("/metadata/labels").properties()).containsAll(service.at("/spec/selector").properties());
+        assertThat(node.at("/metadata/labels").properties())
+                .containsAll(service.at("/spec/selector").properties());
         assertThat(node.at("/spec/containers/0/ports").findValuesAsText("name"))
                 .containsAll(service.findValuesAsText("targetPort"));
 
@@ -76,7 +81,9 @@ class HelmChartIT {
         assertThat(generatedSecrets()).isEqualTo(secrets);
         assertThat(shell.get("prometheusrule raftmq").findValuesAsText("alert")).contains("RaftmqHalfDown");
         assertThat(shell.get("service raftmq-nodes").at("/metadata/labels").properties())
-                .containsAll(shell.get("servicemonitor raftmq").at("/spec/selector/matchLabels").properties());
+                .containsAll(shell.get("servicemonitor raftmq")
+                        .at("/spec/selector/matchLabels")
+                        .properties());
 
         assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("set confirmScaleIn=2");
         isRefused("replica=5", "'replica' not allowed");
@@ -89,9 +96,7 @@ class HelmChartIT {
     void theRenderedPodsFormOneClusterThatScalesOutAndIn() throws Exception {
         shell = controlPlane.namespace("mq");
         int base = FreePorts.base();
-        Files.writeString(
-                shell.directory().resolve("values.yaml"),
-                """
+        Files.writeString(shell.directory().resolve("values.yaml"), """
                 ports: {client: %d, raft: %d, http: %d, namesrv: %d, broker: %d, grpc: %d}
                 config: {listen.host: $(HOST_IP), log.segment.bytes: 16777216}
                 resources: {limits: {memory: 1536Mi}}
@@ -101,10 +106,12 @@ class HelmChartIT {
                   type: NodePort
                   host: mq-{id}.test
                   containerPorts: {client: %d, namesrv: %d, broker: %d}
-                """.formatted(IntStream.range(base, base + 9).boxed().toArray()));
+                """.formatted(
+                        IntStream.range(base, base + 9).boxed().toArray()));
         String hosts = "127.0.0.1 localhost raftmq.mq.svc.cluster.local\n"
                 + IntStream.rangeClosed(1, 4)
-                        .mapToObj(id -> "127.0.0.%d raftmq-%<d.raftmq-nodes.mq.svc.cluster.local mq-%<d.test\n".formatted(id))
+                        .mapToObj(id ->
+                                "127.0.0.%d raftmq-%<d.raftmq-nodes.mq.svc.cluster.local mq-%<d.test\n".formatted(id))
                         .collect(Collectors.joining());
         try (LocalPods pods = new LocalPods(shell, hosts)) {
             List<String> install = commands("Install");
@@ -131,7 +138,8 @@ class HelmChartIT {
 
             List<String> messaging = commands("Send and receive");
             run(messaging.get(0));
-            String cluster = describeAsAdmin(run(messaging.get(2))).get("clusterId").asText();
+            String cluster =
+                    describeAsAdmin(run(messaging.get(2))).get("clusterId").asText();
 
             List<String> scaleOut = commands("Add nodes");
             JsonNode template = shell.get("statefulset raftmq").at("/spec/template");
@@ -176,8 +184,9 @@ class HelmChartIT {
         for (int id : ids) {
             LocalPods.Pod node = nodes.get(id);
             node.process().await("node " + id, () -> node.probe("readinessProbe") == 200);
-            shell.run("kubectl patch pod raftmq-" + id + " --subresource=status -p "
-                    + "'{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}'");
+            shell.run(
+                    "kubectl patch pod raftmq-" + id + " --subresource=status -p "
+                            + "'{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}'");
         }
     }
 
@@ -186,8 +195,9 @@ class HelmChartIT {
     }
 
     private void isRefused(String value, String message) throws Exception {
-        Shell.Result result =
-                shell.attempt("helm template raftmq deploy/helm/raftmq -f values.yaml --set tls.raft.mode=off,tls.client.mode=off --set " + value);
+        Shell.Result result = shell.attempt(
+                "helm template raftmq deploy/helm/raftmq -f values.yaml --set tls.raft.mode=off,tls.client.mode=off --set "
+                        + value);
         assertThat(result.status()).isNotZero();
         assertThat(result.errors()).contains(message);
     }

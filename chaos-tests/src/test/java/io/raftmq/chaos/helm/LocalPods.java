@@ -96,10 +96,13 @@ final class LocalPods implements AutoCloseable {
         JsonNode pod = objects.get("Pod");
         JsonNode container = pod.at("/spec/containers/0");
         String address = "127.0.0."
-                + pod.at("/metadata/labels").path("apps.kubernetes.io/pod-index").asInt(1);
+                + pod.at("/metadata/labels")
+                        .path("apps.kubernetes.io/pod-index")
+                        .asInt(1);
         Path root = Files.createDirectories(kubectl.directory().resolve(prefix));
         for (JsonNode mount : container.get("volumeMounts")) {
-            Path place = Files.createDirectories(Path.of(root + mount.get("mountPath").asText()));
+            Path place = Files.createDirectories(
+                    Path.of(root + mount.get("mountPath").asText()));
             fill(place, named(pod.at("/spec/volumes"), mount.get("name").asText()), objects);
         }
 
