@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
-import io.raftmq.chaos.workload.Topics;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
@@ -65,7 +65,7 @@ class BackupS3IT {
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
                     Producer producer =
                             client.producer(ProducerOptions.builder().build())) {
-                Topics.create(client, "orders", 1);
+                client.admin().createTopic("orders", 1, TopicSettings.defaults());
                 for (int i = 0; i < 2; i++) {
                     producer.send(Message.of("orders", body));
                     runbook.run("backup create s3:", at).ok();
