@@ -263,7 +263,8 @@ class BackupTest {
         new Random(1).nextBytes(large);
         source.send("big", large, large, large);
         source.run("backup create " + dir).ok();
-        source.send("big", bytes("last"));
+        Producer longLived = source.client().producer(ProducerOptions.builder().build());
+        longLived.send(Message.of("big", bytes("last")));
         source.admin().alterTopic("big", 0, TopicSettings.defaults().withRetentionBytes(4 << 20));
         Nodes.await("trimmed", () -> source.replica("big").firstIndex() > 2);
         Matcher written = Pattern.compile("\"writtenBytes\":(\\d+)")
@@ -275,7 +276,9 @@ class BackupTest {
         source.run("restore " + dir + " --topic big --yes").refused("topic big exists");
         source.admin().deleteTopic("big");
         source.run("restore " + dir + " --topic big --as big-again --yes").ok();
-        source.send("big-again", bytes("new"));
+        assertThat(longLived.send(Message.of("big-again", bytes("new"))).duplicate())
+                .isFalse();
+        longLived.close();
         assertThat(source.body("big-again", 2)).isEqualTo(large);
         assertThat(source.body("big-again", 3)).isEqualTo(bytes("last"));
         assertThat(source.body("big-again", 4)).isEqualTo(bytes("new"));

@@ -23,4 +23,12 @@ public final class PartitionJumps {
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         return entry.build();
     }
+
+    /** As {@link #entry}, for a partition that was restored under a new topic uid. */
+    public static ByteBuffer entryAfterRestore() {
+        EntryBuilder entry = new EntryBuilder(0, 0, 0);
+        entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
+        entry.add(new PartitionRecord.ForgetAllProducers());
+        return entry.build();
+    }
 }

@@ -89,7 +89,7 @@ final class RandomPartitionLog {
         commit(Integer.MAX_VALUE);
         p.machine.stopLeading();
         p.term += PartitionJumps.TERMS;
-        append(PartitionJumps.entry());
+        append(PartitionJumps.entryAfterRestore());
         p.leaderChange();
     }
 

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
-import io.raftmq.client.TopicSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.cli.backup.BackupStore;
 import io.raftmq.client.cli.backup.S3Store;
 import java.io.IOException;
@@ -147,8 +147,9 @@ class BackupS3IT {
             command.add("-" + service + ".port=" + port);
             command.add("-" + service + ".port.grpc=" + (port + 10));
         }
-        return new ProcessBuilder(command)
-                .directory(data.toFile())
+        ProcessBuilder weed = new ProcessBuilder(command);
+        weed.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1"); // a second volume would take ten seconds
+        return weed.directory(data.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("weed.log").toFile())
                 .start();

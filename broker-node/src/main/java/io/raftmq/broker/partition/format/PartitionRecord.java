@@ -28,6 +28,7 @@ public sealed interface PartitionRecord
                 PartitionRecord.DeleteGroup,
                 PartitionRecord.Trim,
                 PartitionRecord.ForgetProducers,
+                PartitionRecord.ForgetAllProducers,
                 ClaimRecord,
                 DedupeRecord,
                 DeadLetterRecord,
@@ -113,4 +114,7 @@ public sealed interface PartitionRecord
 
     /** Producers idle for too long, or making room, are forgotten. */
     record ForgetProducers(List<Long> ids) implements PartitionRecord {}
+
+    /** In a restored partition. Its topic has a new uid, so a producer that it knew starts again at sequence number 0. */
+    record ForgetAllProducers() implements PartitionRecord {}
 }

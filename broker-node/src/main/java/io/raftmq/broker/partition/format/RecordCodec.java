@@ -73,6 +73,8 @@ public final class RecordCodec {
         } else if (record instanceof PartitionRecord.SkipNumbers r) {
             to.varint(r.count());
             return RecordType.SKIP_NUMBERS;
+        } else if (record instanceof PartitionRecord.ForgetAllProducers) {
+            return RecordType.FORGET_ALL_PRODUCERS;
         } else if (record instanceof ForgetProducers r) {
             r.ids().forEach(to::varint);
             return RecordType.FORGET_PRODUCERS;
@@ -132,6 +134,7 @@ public final class RecordCodec {
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
             case RecordType.SKIP_LEASES -> new SkipLeases(from.varint());
             case RecordType.SKIP_NUMBERS -> new PartitionRecord.SkipNumbers(from.varint());
+            case RecordType.FORGET_ALL_PRODUCERS -> new PartitionRecord.ForgetAllProducers();
             case RecordType.FORGET_PRODUCERS -> new ForgetProducers(ids(from));
             case RecordType.ACQUIRE -> ModeCodec.readAcquire(from);
             case RecordType.PUT_MEMBER -> ModeCodec.readPutMember(from);

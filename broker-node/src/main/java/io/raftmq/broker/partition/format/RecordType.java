@@ -15,6 +15,7 @@ public final class RecordType {
     static final int FORGET_PRODUCERS = 11;
     static final int SKIP_LEASES = 12;
     static final int SKIP_NUMBERS = 95;
+    static final int FORGET_ALL_PRODUCERS = 97;
     static final int RELEASE = 20;
     static final int FORGET_HELD = 21;
     static final int CARRY = 22;

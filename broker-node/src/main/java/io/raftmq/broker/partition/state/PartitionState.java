@@ -212,6 +212,8 @@ public final class PartitionState {
             delete(r, changes);
         } else if (record instanceof Trim r) {
             trim(r, changes);
+        } else if (record instanceof PartitionRecord.ForgetAllProducers) {
+            forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
         } else if (record instanceof ForgetProducers r) {
             forget(r, changes);
         } else if (record instanceof ModeRecord r) {

@@ -110,7 +110,7 @@ final class ImportSessions {
     }
 
     private RestoreReplicaResponse commit(GroupId id, Session session) {
-        session.replica.commit(session.appliedTerm + PartitionJumps.TERMS, PartitionJumps.entry());
+        session.replica.commit(session.appliedTerm + PartitionJumps.TERMS, PartitionJumps.entryAfterRestore());
         sessions.end(id);
         return COMPLETE;
     }
