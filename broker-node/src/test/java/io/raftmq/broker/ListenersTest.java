@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes that require a login, with an open listener behind mapped ports and one that requires TLS and a login. */
 @Tag("cluster")
 class ListenersTest {
+    private static final int SEND_MESSAGE = 10;
     private static final int GET_MAX_OFFSET = 30;
     private static final String KEY = "k".repeat(40);
     private static final Map<Integer, PortMapping> MAPPED = new HashMap<>();
@@ -207,6 +209,22 @@ class ListenersTest {
                     SETTINGS.get(id).get("listener.outside.rocketmq.broker.port"),
                     Command.request(GET_MAX_OFFSET, Map.of("topic", "orders", "queueId", "0")));
             assertThat(offset.code()).as(offset.remark()).isZero();
+        }
+    }
+
+    @Test
+    void anAnonymousRocketMqProducerSendsThroughAnOpenListener() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            String port = SETTINGS.get(id).get("listener.outside.rocketmq.broker.port");
+            Command send = Command.request(
+                            SEND_MESSAGE, Map.of("topic", "orders", "queueId", "0", "bornTimestamp", "1"))
+                    .withBody(new byte[1]);
+            Command[] sent = new Command[1];
+            Nodes.await("a send that is stored or refused for good", () -> {
+                sent[0] = ask(port, send);
+                return sent[0].code() == ResponseCode.SUCCESS || sent[0].code() == ResponseCode.NO_PERMISSION;
+            });
+            assertThat(sent[0].code()).as(sent[0].remark()).isZero();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
@@ -27,6 +29,18 @@ public record GatewayServices(
                 InetAddress.getLoopbackAddress(),
                 () -> true,
                 key == null ? null : new Principal(ClusterKey.USER, key.verifier()));
+    }
+
+    /**
+     * A caller for a client that a gateway has admitted, where its connection is not at hand. An anonymous one came through a
+     * listener that allows it, whatever the node's own access mode is.
+     */
+    public Caller admittedCaller(EventExecutor loop, BooleanSupplier open, @Nullable Principal user) {
+        LocalCaller caller = new LocalCaller(loop, InetAddress.getLoopbackAddress(), open, user);
+        if (user == null && access.mode() == Access.Mode.REQUIRE) {
+            caller.session().useMode(Access.Mode.ACCEPT);
+        }
+        return caller;
     }
 
     /** Makes a request on the gateway's own behalf, from any thread. The result is completed on {@code loop}. */

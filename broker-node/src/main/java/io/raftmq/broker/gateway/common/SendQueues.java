@@ -2,7 +2,7 @@ package io.raftmq.broker.gateway.common;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
-import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
@@ -15,7 +15,6 @@ import io.raftmq.client.wire.proto.QuotaKind;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Quota;
 import io.raftmq.store.GroupId;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -126,7 +125,7 @@ final class SendQueues {
         if (first.transaction() != null) {
             header.setTransaction(first.transaction());
         }
-        LocalCaller caller = new LocalCaller(loop, InetAddress.getLoopbackAddress(), () -> true, first.user());
+        Caller caller = node.admittedCaller(loop, () -> true, first.user());
         caller.nameClient(first.clientId());
         return node.api()
                 .call(

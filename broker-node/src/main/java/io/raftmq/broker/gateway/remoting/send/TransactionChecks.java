@@ -3,7 +3,6 @@ package io.raftmq.broker.gateway.remoting.send;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
-import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
@@ -24,7 +23,6 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
 import io.raftmq.store.GroupId;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -156,7 +154,7 @@ final class TransactionChecks {
         return context.node()
                 .api()
                 .call(
-                        new LocalCaller(loop, InetAddress.getLoopbackAddress(), context.open(), principal),
+                        context.node().admittedCaller(loop, context.open(), principal),
                         Request.of(ApiKey.CHECK_TRANSACTIONS, request, CheckTransactionsResponse.parser())
                                 .retryingFor(Duration.ZERO))
                 .thenCompose(response -> new Delivery(topic, due, response, producers).from(0));
