@@ -170,6 +170,7 @@ class GrpcProtocolTest {
     @Test
     void aBadReceiveIsRefusedWithItsOwnCode() throws Exception {
         assertThat(receive(requests.receive().setBatchSize(0))).isEqualTo(Code.BAD_REQUEST);
+        assertThat(receive(requests.receive().setAttemptId("a".repeat(256)))).isEqualTo(Code.BAD_REQUEST);
         assertThat(receive(requests.receive().clearInvisibleDuration())).isEqualTo(Code.ILLEGAL_INVISIBLE_TIME);
         assertThat(receive(requests.receive().setLongPollingTimeout(ProtoTimes.duration(-1_000))))
                 .isEqualTo(Code.ILLEGAL_POLLING_TIME);

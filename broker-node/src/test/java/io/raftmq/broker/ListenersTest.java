@@ -1,11 +1,11 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.route.RouteHandler;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;

@@ -1,7 +1,5 @@
 package io.raftmq.broker.gateway.common;
 
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
@@ -17,6 +15,8 @@ import io.raftmq.client.wire.scram.ClusterKey;
 import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of a node that a gateway may use. */
 public record GatewayServices(

@@ -9,8 +9,10 @@ import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.HeartbeatRequest;
 import io.raftmq.broker.gateway.grpc.proto.NotifyClientTerminationRequest;
+import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.broker.gateway.grpc.proto.Settings;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.proto.Subscription;
 import io.raftmq.broker.gateway.grpc.proto.SubscriptionEntry;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
 import io.raftmq.broker.gateway.grpc.send.Publisher;
@@ -119,7 +121,15 @@ final class ClientHandlers {
         }
 
         void send(Settings settings) {
-            asked = settings;
+            // The rest may be as large as a frame, and no longer counts against the request memory.
+            asked = Settings.newBuilder()
+                    .setClientType(settings.getClientType())
+                    .setSubscription(Subscription.newBuilder()
+                            .setGroup(Resource.newBuilder()
+                                    .setName(settings.getSubscription()
+                                            .getGroup()
+                                            .getName())))
+                    .build();
             Rpc stream = client.telemetry();
             if (stream != null) {
                 sent = current();

@@ -27,6 +27,8 @@ record ReceiveTerms(
     static final int MAX_INVISIBLE_MS = 12 * 3_600_000;
 
     private static final int MAX_BATCH = 1_000;
+    /** The id is kept after the call has ended. */
+    private static final int MAX_ATTEMPT_ID_CHARS = 255;
     /** Below the time after which a client without calls counts as gone. */
     private static final long MAX_WAIT_MS = 60_000;
 
@@ -46,6 +48,10 @@ record ReceiveTerms(
                 request.hasLongPollingTimeout() ? ProtoTimes.millis(request.getLongPollingTimeout()) : DEFAULT_WAIT_MS;
         if (waitMs < 0) {
             throw new StatusException(Code.ILLEGAL_POLLING_TIME, "the long polling time must not be negative");
+        }
+        if (request.getAttemptId().length() > MAX_ATTEMPT_ID_CHARS) {
+            throw new StatusException(
+                    Code.BAD_REQUEST, "an attempt id has at most " + MAX_ATTEMPT_ID_CHARS + " characters");
         }
         boolean push = request.getAutoRenew();
         return new ReceiveTerms(
