@@ -327,13 +327,13 @@ class RestApiTest {
                 assertThat(degraded.call("watcher", "GET /" + list, "").text("/missingNodes/0"))
                         .isEqualTo("1");
             }
-            assertThat(degraded.call("watcher", "GET /cluster/diagnosis", "")
-                            .json()
-                            .findValuesAsText("check"))
-                    .contains("node-down");
         }
-        assertThat(api.call("watcher", "GET /cluster/diagnosis", "").text("/nodes"))
-                .isEqualTo("1");
+    }
+
+    @Test
+    void anObserverGetsTheDiagnosis() throws Exception {
+        assertThat(api.call("watcher", "GET /cluster/diagnosis", "").json().findValuesAsText("problem"))
+                .contains("the metadata group loses its quorum if one node fails: 1 of 1 voters are up");
     }
 
     @Test

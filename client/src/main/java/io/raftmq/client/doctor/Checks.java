@@ -117,7 +117,13 @@ public final class Checks {
                 .toList();
         long votersUp = voters.stream().filter(up::contains).count();
         String state = votersUp + " of " + voters.size() + " voters are up";
-        if (!voters.isEmpty() && votersUp * 2 <= voters.size()) {
+        if (metadata.getNodesCount() == 0) {
+            findings.add(
+                    CRITICAL,
+                    "metadata-quorum",
+                    "the node that responded has no metadata yet, so nothing else was checked",
+                    "It needs a quorum to learn the metadata. Start the other nodes, or name one of them in --bootstrap.");
+        } else if (!voters.isEmpty() && votersUp * 2 <= voters.size()) {
             findings.add(
                     CRITICAL,
                     "metadata-quorum",

@@ -131,6 +131,9 @@ class ChecksTest {
         assertThat(found()).containsExactly("WARNING node-isolated");
         metadata.setMetaLeader(-1).getTopicsBuilder(0).getPartitionsBuilder(0).setLeader(-1);
         assertThat(found()).containsExactly("CRITICAL metadata-quorum", "CRITICAL partition-leader");
+        assertThat(Checks.run(metadata.clearNodes().clearTopics().build(), Map.of(), NOW)
+                        .toString())
+                .contains("CRITICAL metadata-quorum: the node that responded has no metadata yet");
     }
 
     @Test
