@@ -100,9 +100,7 @@ public final class InboundLink implements FrameHandler.Owner {
         } else {
             String[] from = hello.from().split(" ", 2);
             peer = parse(from[0]);
-            if (from.length > 1) {
-                settings.locations().announced(peer, parse(from[1]));
-            }
+            settings.locations().announced(peer, from.length > 1 ? parse(from[1]) : peer);
             assembler.allowBodies(settings.maxBody());
             Sockets.send(channel, FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.WELCOME, 0, Unpooled.EMPTY_BUFFER));
             outbox.attach(channel);

@@ -21,7 +21,11 @@ public final class PeerLocations {
 
     NodeAddress locate(NodeAddress name) {
         NodeAddress location = recorded.apply(name);
-        return location.equals(name) ? announced.getOrDefault(name, name) : location;
+        if (location.equals(name)) {
+            return announced.getOrDefault(name, name);
+        }
+        announced.remove(name); // once the moved node is removed, another one may take its first address
+        return location;
     }
 
     /** How a node names itself in a hello: its name and, if it has moved, a space and its location. */
@@ -31,7 +35,9 @@ public final class PeerLocations {
     }
 
     void announced(NodeAddress name, NodeAddress location) {
-        if (announced.size() < MAX_ANNOUNCED) {
+        if (location.equals(name) || location.equals(recorded.apply(name))) {
+            announced.remove(name);
+        } else if (announced.size() < MAX_ANNOUNCED) {
             announced.put(name, location);
         }
     }
