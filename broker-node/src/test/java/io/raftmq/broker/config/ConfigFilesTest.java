@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -121,6 +122,12 @@ class ConfigFilesTest {
                 .hasMessageStartingWith(line.substring(0, line.indexOf('=')) + ": ")
                 .hasMessageContaining(cause)
                 .hasMessageEndingWith("(node.properties, line 3)");
+    }
+
+    @Test
+    void aPathMayHaveAnyScript() throws Exception {
+        assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs a UTF-8 locale, as the scripts set");
+        assertThat(parse("node.id=1\ndata.dir=数据/größe").config().dataDir()).endsWithRaw(Path.of("数据", "größe"));
     }
 
     @Test
