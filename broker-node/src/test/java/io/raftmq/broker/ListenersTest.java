@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -74,6 +75,7 @@ class ListenersTest {
             settings.put("listener.outside.advertised.host", "localhost");
             settings.put("listener.outside.advertised.port", "" + MAPPED.get(id).outer);
             settings.put("listener.outside.access", "off");
+            settings.put("rocketmq.transaction-check-interval", "1s");
             settings.put("listener.outside.rocketmq.namesrv.port", "" + Nodes.freePort());
             settings.put("listener.outside.rocketmq.namesrv.advertised-port", "" + (100 + id));
             settings.put("listener.outside.rocketmq.broker.port", "" + Nodes.freePort());
@@ -225,6 +227,23 @@ class ListenersTest {
                 return sent[0].code() == ResponseCode.SUCCESS || sent[0].code() == ResponseCode.NO_PERMISSION;
             });
             assertThat(sent[0].code()).as(sent[0].remark()).isZero();
+        }
+    }
+
+    @Test
+    void transactionChecksNameTheProducersListener() throws Exception {
+        String half = "TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A";
+        Command send = Command.request(310, Map.of("a", "shop", "b", "orders", "e", "0", "g", "1", "i", half))
+                .withBody(new byte[1]);
+        Command heartbeat = Command.request(34, Map.of())
+                .withBody("{\"clientID\":\"c\",\"producerDataSet\":[{\"groupName\":\"shop\"}]}".getBytes(UTF_8));
+        String follower = SETTINGS.get(leader() % 3 + 1).get("listener.outside.rocketmq.broker.port");
+        try (RemotingProbe probe = new RemotingProbe(follower, null)) {
+            Nodes.await("the half message is stored", () -> probe.ask(send).code() == 0);
+            Nodes.await("a check", () -> probe.ask(heartbeat).code() == 0 && !probe.pushed.isEmpty());
+            String id = probe.pushed.get(0).text("offsetMsgId");
+            int port = Integer.parseInt(id.substring(id.length() - 24, id.length() - 16), 16);
+            assertThat(port).isBetween(201, 203);
         }
     }
 

@@ -46,7 +46,12 @@ final class MembershipHandlers {
         ClientConnection connection = exchange.connection();
         GatewayClient client = Heartbeats.read(exchange.request(), connection.address(), System.currentTimeMillis());
         client.getConsumersList().forEach(consumer -> requireGrants(exchange, consumer));
-        clients.heartbeat(client.toBuilder().setUser(exchange.userName()).build(), connection);
+        clients.heartbeat(
+                client.toBuilder()
+                        .setUser(exchange.userName())
+                        .setListener(connection.listener().name())
+                        .build(),
+                connection);
         connection.nameClient(client.getId());
         return CompletableFuture.completedFuture(exchange.request().success());
     }

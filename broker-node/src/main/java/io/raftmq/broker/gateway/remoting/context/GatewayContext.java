@@ -33,14 +33,14 @@ public record GatewayContext(
         GatewayCounters counters,
         BooleanSupplier open) {
 
-    /** The writer of the default listener. */
-    public StoredMessageWriter writer() {
-        return Objects.requireNonNull(writers.get(""));
+    /** The writer of the listener with that name, or of the default listener if this node lacks it. */
+    public StoredMessageWriter writer(String listener) {
+        return Objects.requireNonNull(writers.getOrDefault(listener, writers.get("")));
     }
 
     /** The writer whose message ids name an address that this client can reach. */
     public StoredMessageWriter writer(ClientConnection client) {
-        return Objects.requireNonNull(writers.get(client.listener().name()));
+        return writer(client.listener().name());
     }
 
     public BrokerConfig.RocketMq settings() {

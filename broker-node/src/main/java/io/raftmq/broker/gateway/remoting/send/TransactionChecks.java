@@ -183,7 +183,7 @@ final class TransactionChecks {
             }
             String producer = producers.remove();
             return context.relay()
-                    .send(producer, request(response.header().getChecks(index)), Duration.ZERO)
+                    .send(producer, request(response.header().getChecks(index), producer), Duration.ZERO)
                     .handle((sent, thrown) -> thrown == null && sent.code() == ResponseCode.SUCCESS)
                     .thenComposeAsync(
                             sent -> {
@@ -195,7 +195,9 @@ final class TransactionChecks {
                             loop);
         }
 
-        private Command request(TransactionCheck check) {
+        private Command request(TransactionCheck check, String producer) {
+            GatewayClient client = context.clients().client(producer);
+            StoredMessageWriter writer = context.writer(client == null ? "" : client.getListener());
             var place = new StoredMessageWriter.Place(
                     TopicNames.toClient(topic.name()),
                     topic.uid(),
@@ -217,10 +219,8 @@ final class TransactionChecks {
                                             Long.toString(HalfMessages.stateOffset(check.getId(), check.getCheck())),
                                     "msgId", half.uniqueKey(),
                                     "transactionId", half.uniqueKey(),
-                                    "offsetMsgId",
-                                            place.id()
-                                                    .messageId(context.writer().broker())))
-                    .withBody(context.writer().write(place, half.storeTimeMs(), half.message(), added));
+                                    "offsetMsgId", place.id().messageId(writer.broker())))
+                    .withBody(writer.write(place, half.storeTimeMs(), half.message(), added));
         }
 
         private MessageRecord message(TransactionCheck check) {
