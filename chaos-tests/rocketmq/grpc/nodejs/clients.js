@@ -11,6 +11,9 @@ const DEADLINE_MS = 90_000;
 const LONG_MS = 600_000;
 const LOGGER = { debug() {}, info() {}, warn() {}, error: (...words) => console.error(format(...words).split('\n')[0]) };
 
+// A push consumer also opens default loggers and never closes them, and their timers would keep the process alive.
+require('rocketmq-client-nodejs/dist/client/Logger').getDefaultLogger = () => LOGGER;
+
 let started = 0;
 
 /** One test's clients. Its topic and its group have the same name. They shut down when the test ends. */
