@@ -16,15 +16,8 @@ public final class Publisher implements Client.Role {
     /** The topics about whose transactions it can be asked; true once it has sent a half message there. */
     private final Map<String, Boolean> topics = new LinkedHashMap<>();
 
-    private final Map<Long, Spread> spreads = new HashMap<>();
-
-    /**
-     * How messages are spread over a topic's partitions.
-     *
-     * @param turn advances when a send completes, on any thread, and not with each message, so that concurrent sends share a partition and with it a Raft entry
-     * @param keyedPartitions for message groups; as in the native producer it stays the same when the topic grows
-     */
-    record Spread(AtomicInteger turn, int keyedPartitions) {}
+    /** By topic uid. */
+    private final Map<Long, AtomicInteger> turns = new HashMap<>();
 
     private Publisher(Client client) {
         this.client = client;
@@ -50,15 +43,17 @@ public final class Publisher implements Client.Role {
         return Map.copyOf(topics);
     }
 
-    Spread spread(Topic topic) {
-        if (spreads.size() > MAX_TOPICS) {
-            spreads.clear();
+    /**
+     * The turn of a topic's partitions. It advances when a send completes, on any thread, and not with each message, so that
+     * concurrent sends share a partition and with it a Raft entry.
+     */
+    AtomicInteger turn(Topic topic) {
+        if (turns.size() > MAX_TOPICS) {
+            turns.clear();
         }
-        return spreads.computeIfAbsent(
+        return turns.computeIfAbsent(
                 topic.uid(),
-                uid -> new Spread(
-                        new AtomicInteger(ThreadLocalRandom.current().nextInt(topic.partitions())),
-                        topic.partitions()));
+                uid -> new AtomicInteger(ThreadLocalRandom.current().nextInt(topic.partitions())));
     }
 
     /** The partition whose turn it is, or the next one that has a leader. */

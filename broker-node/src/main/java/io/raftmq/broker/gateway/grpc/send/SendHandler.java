@@ -120,19 +120,13 @@ final class SendHandler {
                 ? first.messageGroup()
                 : first.properties().get(MessageRecord.DEDUPE_KEY);
         Publisher publisher = Publisher.of(client);
-        Publisher.Spread spread = publisher.spread(topic);
         if (key != null) {
             // No retry here: it could overtake a later send of the same message group.
             Send send = new Send(
-                    topic,
-                    KeyedPartition.of(key, spread.keyedPartitions()),
-                    records,
-                    terms,
-                    client.user(),
-                    client.id());
+                    topic, KeyedPartition.of(key, topic.firstPartitions()), records, terms, client.user(), client.id());
             return sender.send(send).thenApply(stored -> response(send, stored));
         }
-        AtomicInteger turns = spread.turn();
+        AtomicInteger turns = publisher.turn(topic);
         int turn = turns.get();
         Send send = new Send(topic, publisher.partition(topic, turn), records, terms, client.user(), client.id());
         return sender.send(send)
