@@ -52,6 +52,22 @@ class GatewayToolsTest {
         return new String(response.body(), UTF_8);
     }
 
+    private static Command unforcedReset(RemotingRequests requests, long offset) {
+        return Command.request(
+                222,
+                Map.of(
+                        "topic",
+                        requests.topic(),
+                        "group",
+                        requests.group(),
+                        "timestamp",
+                        "0",
+                        "offset",
+                        "" + offset,
+                        "isForce",
+                        "false"));
+    }
+
     private static RemotingRequests fill(String topic, String group, List<String> bodies) {
         gateway.admin().createTopic(topic, 1, TopicSettings.defaults());
         try (Producer producer = client.producer()) {
@@ -80,6 +96,13 @@ class GatewayToolsTest {
             assertThat(body(admin, requests.of(203)))
                     .contains("\"language\":\"OTHER\"", "CLUSTERING", "\"subString\":\"*\"");
             assertThat(body(admin, requests.of(300))).isEqualTo("{\"groupList\":[\"workers\"]}");
+
+            body(admin, unforcedReset(requests, 3));
+            assertThat(body(admin, requests.of(208)))
+                    .as("messages 0 and 1 are not skipped")
+                    .contains("\"consumerOffset\":1,\"pullOffset\":4");
+            body(admin, unforcedReset(requests, 0));
+            assertThat(body(admin, requests.of(208))).contains("\"consumerOffset\":0,\"pullOffset\":0");
         }
         assertThat(body(admin, requests.of(222, "offset", "3"))).endsWith("\"topic\":\"jobs\"}:3}}");
         assertThat(body(admin, requests.of(208))).contains("\"consumerOffset\":3,\"pullOffset\":3");

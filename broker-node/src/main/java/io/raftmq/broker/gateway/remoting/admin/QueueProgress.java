@@ -15,10 +15,12 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param consumed the end offset minus the group's lag
  * @param delivered where the next delivery begins
+ * @param oldestUnacked of a shared group; -1 if it has none
  * @param consumedMs the store time of the last message delivered; 0 if unknown
  * @param started whether the group has any progress here; if not, the offsets are the partition's first
  */
-record QueueProgress(int partition, long end, long consumed, long delivered, long consumedMs, boolean started) {
+record QueueProgress(
+        int partition, long end, long consumed, long delivered, long oldestUnacked, long consumedMs, boolean started) {
     static CompletableFuture<List<QueueProgress>> read(Exchange exchange, Topic topic, String group) {
         return FanOut.partitions(
                 topic.partitions(), exchange.connection().loop(), partition -> read(exchange, topic, group, partition));
@@ -36,6 +38,11 @@ record QueueProgress(int partition, long end, long consumed, long delivered, lon
                 .thenApply(response -> of(partition, response.header()));
     }
 
+    /** Whether a reset to this offset moves the group back, and skips no unacknowledged message. */
+    boolean isRewind(long offset) {
+        return offset < delivered && (oldestUnacked < 0 || offset <= oldestUnacked);
+    }
+
     private static QueueProgress of(int partition, FetchOffsetResponse found) {
         long next = found.hasShared() ? found.getShared().getCursor() : found.getOffset();
         long delivered = Math.max(next, found.getLogStartOffset());
@@ -44,6 +51,7 @@ record QueueProgress(int partition, long end, long consumed, long delivered, lon
                 found.getEndOffset(),
                 delivered - found.getShared().getOutstanding(),
                 delivered,
+                found.hasShared() ? found.getShared().getOldestOutstanding() : -1,
                 found.getConsumedStoreTimeMs(),
                 next >= 0);
     }

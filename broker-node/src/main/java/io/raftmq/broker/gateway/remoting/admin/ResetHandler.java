@@ -119,8 +119,8 @@ final class ResetHandler implements CommandHandler {
             return reset.get();
         }
         return QueueProgress.read(exchange, topic, group, partition)
-                .thenCompose(now ->
-                        offset < now.delivered() ? reset.get() : CompletableFuture.completedFuture(now.consumed()));
+                .thenCompose(
+                        now -> now.isRewind(offset) ? reset.get() : CompletableFuture.completedFuture(now.consumed()));
     }
 
     /** Broadcasting consumers keep their offsets in their own files. */
