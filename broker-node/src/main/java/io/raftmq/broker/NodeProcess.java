@@ -35,6 +35,9 @@ final class NodeProcess {
         rememberNamesForAMoment();
         BrokerConfig config = loaded.config();
         LogLines.configure(loaded);
+        if (config.rocketMq().grpcPort() >= 0) {
+            GrpcLibraryLog.logOnlyErrors();
+        }
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
         log.info(
                 "node {}: RaftMQ {} is starting on Java {} with {}",

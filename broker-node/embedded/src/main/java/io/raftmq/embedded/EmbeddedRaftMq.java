@@ -89,6 +89,16 @@ public final class EmbeddedRaftMq implements AutoCloseable {
     }
 
     /**
+     * Returns the endpoints for RocketMQ 5's gRPC clients, separated by semicolons.
+     *
+     * @throws IllegalStateException unless {@link Builder#grpc} was called
+     */
+    public String grpcEndpoints() {
+        require(Ports.GRPC, "grpc()");
+        return addresses(Ports.GRPC, ";");
+    }
+
+    /**
      * Returns one node's HTTP address as host:port.
      *
      * @throws IllegalStateException unless {@link Builder#http} was called
@@ -322,7 +332,8 @@ public final class EmbeddedRaftMq implements AutoCloseable {
                 Ports.RAFT,
                 Ports.HTTP,
                 Ports.NAME_SERVER,
-                Ports.ROCKETMQ_BROKER);
+                Ports.ROCKETMQ_BROKER,
+                Ports.GRPC);
 
         private final Map<String, String> settings = new HashMap<>();
         private final Set<String> listeners = new HashSet<>(Set.of(Ports.CLIENT, Ports.RAFT));
@@ -351,7 +362,7 @@ public final class EmbeddedRaftMq implements AutoCloseable {
         public Builder setting(String key, String value) {
             if (MANAGED.contains(key)) {
                 throw new IllegalArgumentException(key + " cannot be set on an embedded node, which gets free loopback"
-                        + " ports and logs through SLF4J; see nodes(), dataDirectory(), rocketMq() and http()");
+                        + " ports and logs through SLF4J; see nodes(), dataDirectory(), rocketMq(), grpc() and http()");
             }
             settings.put(key, Objects.requireNonNull(value, key));
             return this;
@@ -369,6 +380,12 @@ public final class EmbeddedRaftMq implements AutoCloseable {
         /** Also serves RocketMQ's clients, at {@link EmbeddedRaftMq#nameServerAddress}. */
         public Builder rocketMq() {
             listeners.addAll(List.of(Ports.NAME_SERVER, Ports.ROCKETMQ_BROKER));
+            return this;
+        }
+
+        /** Also serves RocketMQ 5's gRPC clients, at {@link EmbeddedRaftMq#grpcEndpoints}. */
+        public Builder grpc() {
+            listeners.add(Ports.GRPC);
             return this;
         }
 

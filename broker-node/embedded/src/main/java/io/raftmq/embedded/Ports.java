@@ -21,6 +21,7 @@ final class Ports {
     static final String HTTP = "http.port";
     static final String NAME_SERVER = "rocketmq.namesrv.port";
     static final String ROCKETMQ_BROKER = "rocketmq.broker.port";
+    static final String GRPC = "grpc.port";
 
     /** Linux lets a server listen on a reserved port. Elsewhere the reservation must end before the node starts. */
     private static final boolean CAN_SHARE = "Linux".equals(System.getProperty("os.name"));

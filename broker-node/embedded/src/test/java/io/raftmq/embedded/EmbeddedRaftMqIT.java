@@ -79,6 +79,7 @@ class EmbeddedRaftMqIT {
             Messages.send(bootstrap, "kept");
             assertThatThrownBy(builder::start).hasMessageContaining(".port");
             assertThatThrownBy(broker::nameServerAddress).hasMessageContaining("call rocketMq()");
+            assertThatThrownBy(broker::grpcEndpoints).hasMessageContaining("call grpc()");
             assertThatThrownBy(() -> broker.stopNode(2)).hasMessageContaining("no node 2");
         }
         try (EmbeddedRaftMq broker = builder.rocketMq().http().start()) {

@@ -15,14 +15,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /** The listening port. Connections and calls run on the node's event loops. */
 public final class GrpcServer implements AutoCloseable {
-    /** The library logs every client's protocol error with a stack trace. Held here, or its level would be forgotten. */
-    private static final Logger LIBRARY_LOG = Logger.getLogger("io.grpc");
-
     private static final int BACKLOG = 1_024;
     private static final int PING_SECONDS = 30;
     private static final int CLOSE_SECONDS = 5;
@@ -31,7 +26,6 @@ public final class GrpcServer implements AutoCloseable {
 
     /** @throws IOException if the port cannot be bound */
     public GrpcServer(ServerContext context, Methods methods, int port) throws IOException {
-        LIBRARY_LOG.setLevel(Level.SEVERE);
         BrokerConfig config = context.node().config();
         EventLoops loops = context.node().loops();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.listenHost(), port))
