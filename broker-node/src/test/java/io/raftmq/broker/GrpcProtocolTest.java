@@ -42,6 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -50,12 +53,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bad input, limits, and the habits of the clients that no test can run. */
 @Tag("cluster")
 class GrpcProtocolTest {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final UnaryOperator<SystemProperties.Builder> PLAIN = UnaryOperator.identity();
+    private static final Logger LIBRARY_LOG = Logger.getLogger("io.grpc");
 
     private static BrokerNode node;
     private static RaftMqClient client;
@@ -65,6 +71,7 @@ class GrpcProtocolTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
+        LIBRARY_LOG.setLevel(Level.WARNING);
         node = Nodes.start(Nodes.config(
                 1,
                 dir,
@@ -90,6 +97,7 @@ class GrpcProtocolTest {
     static void stop() {
         client.close();
         node.close();
+        LIBRARY_LOG.setLevel(null);
     }
 
     @BeforeEach
@@ -273,17 +281,61 @@ class GrpcProtocolTest {
 
     /** Python hashes message groups differently from Java. */
     @Test
-    void aMessageGroupGoesToItsNativePartitionWhateverTheQueue() throws Exception {
-        client.admin().alterTopic(requests.topic(), 4, TopicSettings.defaults());
-        int expected = KeyedPartition.of("customer-7", 4);
-        receive(requests.receive());
-        send(each -> each.setMessageGroup("customer-7").setQueueId((expected + 1) % 4));
+    void aMessageGroupGoesToItsNativePartitionWhateverTheQueueAlsoInAGrownTopic() throws Exception {
+        GrpcRequests grown = new GrpcRequests(requests.topic() + "-grown", requests.group());
+        client.admin().createTopic(grown.topic(), 2, TopicSettings.defaults());
+        client.admin().alterTopic(grown.topic(), 4, TopicSettings.defaults());
+        String key = IntStream.range(0, 100)
+                .mapToObj(i -> "customer-" + i)
+                .filter(each -> KeyedPartition.of(each, 4) == 3)
+                .findFirst()
+                .orElseThrow();
+        receive(grown.receive());
+        assertThat(probe.code(
+                        "SendMessage",
+                        grown.send(each -> each.setMessageGroup(key).setQueueId(2))))
+                .isEqualTo(Code.OK);
 
-        assertThat(probe.receive(requests.receive())
-                        .get(0)
-                        .getSystemProperties()
-                        .getQueueId())
-                .isEqualTo(expected);
+        assertThat(probe.receive(grown.receive()).get(0).getSystemProperties().getQueueId())
+                .isEqualTo(KeyedPartition.of(key, 2));
+        client.admin().deleteTopic(grown.topic()); // ends the watches
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "2, true"})
+    void anOlderFilterDoesNotReplaceTheNewOne(int partitions, boolean otherConnection) throws Exception {
+        client.admin().alterTopic(requests.topic(), partitions, TopicSettings.defaults());
+        GrpcRequests second = new GrpcRequests(requests.topic() + "-second", requests.group());
+        client.admin().createTopic(second.topic(), 1, TopicSettings.defaults());
+        assertThat(receive(tagged("old"))).isEqualTo(Code.MESSAGE_NOT_FOUND);
+        GrpcProbe.Call open = probe.open(
+                "ReceiveMessage",
+                tagged("old").setLongPollingTimeout(ProtoTimes.duration(30_000)).build());
+        assertThat(receive(tagged("old"))).as("a later call").isEqualTo(Code.MESSAGE_NOT_FOUND);
+
+        try (GrpcProbe other = new GrpcProbe(node, null)) {
+            other.headers.putAll(probe.headers);
+            GrpcProbe changed = otherConnection ? other : probe;
+            assertThat(changed.code(
+                            "ReceiveMessage",
+                            tagged("new")
+                                    .setLongPollingTimeout(ProtoTimes.duration(100))
+                                    .build()))
+                    .isEqualTo(Code.MESSAGE_NOT_FOUND);
+            assertThat(send(each -> each.setTag("new"))).isEqualTo(Code.OK);
+            open.end();
+            assertThat(receive(second.receive())).isEqualTo(Code.MESSAGE_NOT_FOUND);
+
+            assertThat(node.api().image().group(requests.group()).orElseThrow().subscriptions())
+                    .containsEntry(requests.topic(), "new");
+            assertThat(changed.receive(tagged("new"))).hasSize(1);
+        }
+        client.admin().deleteTopic(requests.topic()); // ends the watches
+    }
+
+    @Test
+    void aNodeInsideAnApplicationLeavesItsLoggingAlone() {
+        assertThat(LIBRARY_LOG.getLevel()).isEqualTo(Level.WARNING);
     }
 
     /** Node.js asks for a delay of 0 after a failure. */
@@ -443,6 +495,12 @@ class GrpcProtocolTest {
 
     private Code send(UnaryOperator<SystemProperties.Builder> change) throws Exception {
         return probe.code("SendMessage", requests.send(change));
+    }
+
+    private ReceiveMessageRequest.Builder tagged(String tag) {
+        return requests.receive()
+                .setFilterExpression(
+                        FilterExpression.newBuilder().setType(FilterType.TAG).setExpression(tag));
     }
 
     private Code receive(ReceiveMessageRequest.Builder request) throws Exception {

@@ -43,15 +43,30 @@ public final class GroupFilters {
             return null;
         }
         if (asked > 0 && asked != known) {
-            call.fail(
-                    ErrorCode.STALE_SUBSCRIPTION,
-                    "subscription version " + asked + " of group " + request.getGroup()
-                            + " is outdated: subscribe again");
+            failAsOutdated(call, request);
             return null;
         }
         return request.getDeadLettersOf().isEmpty()
                 ? compiled.get(call, text(now, group, request.getTopicUid()))
                 : Filter.ALL;
+    }
+
+    /** Fails a waiting receive if its group has a newer subscription version by now, and returns whether it did. */
+    public boolean failIfReplaced(Call call, ReceiveRequest request) {
+        ConsumerGroup group = image.get().groups().get(request.getGroup());
+        long asked = request.getSubscriptionVersion();
+        if (group == null || asked == 0 || asked >= group.version()) {
+            return false;
+        }
+        failAsOutdated(call, request);
+        return true;
+    }
+
+    private static void failAsOutdated(Call call, ReceiveRequest request) {
+        call.fail(
+                ErrorCode.STALE_SUBSCRIPTION,
+                "subscription version " + request.getSubscriptionVersion() + " of group " + request.getGroup()
+                        + " is outdated: subscribe again");
     }
 
     /** Whether the group of an ack has a filter. */

@@ -67,7 +67,7 @@ final class ReceiveHandler implements ApiHandler {
                     return;
                 }
                 ReceivePoll poll =
-                        new ReceivePoll(call, partition, counters, request, filter, deadline, flow, cancelled);
+                        new ReceivePoll(call, partition, counters, request, filter, filters, deadline, flow, cancelled);
                 if (sifts || request.getMaxWaitMs() > 0) {
                     leader.attemptOrPark(poll);
                 } else {

@@ -15,6 +15,7 @@ import io.raftmq.broker.quota.Allowance;
 import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.DeadLetterInfos;
 import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.runtime.GroupScreen;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -40,6 +41,7 @@ final class ReceivePoll implements Poll {
     private final BrokerCounters counters;
     private final ReceiveRequest request;
     private final Filter filter;
+    private final GroupFilters filters;
     private final long deadlineNanos;
     private final FlowControl flow;
     private final CancelledReceives cancelled;
@@ -54,6 +56,7 @@ final class ReceivePoll implements Poll {
             BrokerCounters counters,
             ReceiveRequest request,
             Filter filter,
+            GroupFilters filters,
             long deadlineNanos,
             FlowControl flow,
             CancelledReceives cancelled) {
@@ -64,6 +67,7 @@ final class ReceivePoll implements Poll {
         this.partition = partition;
         this.request = request;
         this.filter = filter;
+        this.filters = filters;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -91,6 +95,10 @@ final class ReceivePoll implements Poll {
     public Attempt attempt(LeaderContext leader, boolean last) {
         if (!call.isOpen()) {
             call.abandon(); // nothing is leased to who is gone
+            return Attempt.ANSWERED;
+        }
+        // An outdated filter would skip messages that only the new one matches.
+        if (filter != Filter.ALL && filters.failIfReplaced(call, request)) {
             return Attempt.ANSWERED;
         }
         // Asked at each try: while this receive was parked, others may have used up the quota.

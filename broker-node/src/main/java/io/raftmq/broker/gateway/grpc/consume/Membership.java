@@ -19,7 +19,10 @@ import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.client.wire.proto.UnsubscribeResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +44,8 @@ final class Membership {
     private final String group;
     /** Filters by topic, as far as this connection has seen them. */
     private final Map<String, String> wanted = new TreeMap<>();
+    /** The topics whose wanted filter the group has yet to take. For the others, the group's may be the newer one. */
+    private final Set<String> pending = new HashSet<>();
 
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
     private boolean joined;
@@ -57,6 +62,8 @@ final class Membership {
     CompletableFuture<?> declare(Map<String, String> subscriptions) {
         wanted.clear();
         wanted.putAll(subscriptions);
+        pending.clear();
+        pending.addAll(subscriptions.keySet());
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
@@ -84,16 +91,18 @@ final class Membership {
         }
         boolean changed = !filter.equals(wanted.put(topic, filter));
         if (version(topic, filter) > 0) {
+            pending.remove(topic);
             if (changed && !joined && last.isDone()) {
                 var unused = enqueue(this::join);
             }
             return CompletableFuture.completedFuture(true);
         }
+        pending.add(topic);
         boolean reuse = !changed && (!last.isDone() || (last.isCompletedExceptionally() && nowMs() < nextAtMs));
         CompletableFuture<?> attempt = reuse ? last : enqueue(this::join);
         return attempt.whenComplete((done, thrown) -> {
-            if (thrown != null && Futures.code(thrown) == ErrorCode.BAD_FILTER) {
-                wanted.remove(topic, filter);
+            if (thrown != null && Futures.code(thrown) == ErrorCode.BAD_FILTER && wanted.remove(topic, filter)) {
+                pending.remove(topic);
             }
         });
     }
@@ -147,7 +156,11 @@ final class Membership {
 
     private Map<String, String> merged() {
         Map<String, String> all = new TreeMap<>(current());
-        all.putAll(wanted);
+        wanted.forEach((topic, filter) -> {
+            if (pending.contains(topic) || !all.containsKey(topic)) {
+                all.put(topic, filter);
+            }
+        });
         return all;
     }
 
@@ -164,6 +177,7 @@ final class Membership {
                         .asRepeatable())
                 .thenCompose(response -> {
                     joined = true;
+                    pending.removeIf(topic -> Objects.equals(wanted.get(topic), subscriptions.get(topic)));
                     nextAtMs = nowMs() + response.header().getSessionMs() / 4;
                     long seen = client.image()
                             .group(group)

@@ -84,6 +84,7 @@ final class Receive {
         subscribe();
     }
 
+    /** Only once: later this receive's filter may be older than the group's, and must not replace it. */
     private void subscribe() {
         var unused = CompletableFuture.completedFuture(terms.filter())
                 .thenCompose(filter -> member.membership().require(feed.subscribedName(), filter))
@@ -103,7 +104,7 @@ final class Receive {
             alarm = null;
         }
         if (rpc.isOpen() && client.isOpen()) {
-            subscribe();
+            advance();
         } else {
             endEmpty();
         }
@@ -114,7 +115,7 @@ final class Receive {
         long version = member.membership().version(feed.subscribedName(), terms.filter());
         Feed.Stripe stripe = feed.stripe(terms.stripe());
         Source source = version > 0 ? next(stripe, leftMs) : null;
-        if (!rpc.isOpen() || !client.isOpen()) {
+        if (version == 0 || !rpc.isOpen() || !client.isOpen()) {
             endEmpty();
         } else if (source != null) {
             ask(source, version, stripe.sources.size() == 1 ? Math.max(0, Math.min(leftMs, MAX_POLL_MS)) : 0);
