@@ -296,6 +296,7 @@ class MigrationTest {
         cli("plan --from nowhere").fails(2, "is not HOST:PORT");
         cli("plan --from " + source.address()).fails(1, "code 16", "--access-key");
         migrate("plan --topic other").fails(1, "no topic other");
+        migrate("verify --group other").fails(1, "no group other");
         migrate("mirror --accept-loss").fails(2, "needs --topic");
 
         client.admin().createTopic("own", 1, TopicSettings.defaults());

@@ -52,6 +52,12 @@ public final class RocketMqMigration implements Migration {
                 throw new MigrationException("RocketMQ has no topic " + topic + ", or uses it internally");
             }
         }
+        for (String group : job.groups()) {
+            if (topics.stream().noneMatch(topic -> group.equals(TopicNames.groupOf(topic)))
+                    && !source.groups().containsKey(group)) {
+                throw new MigrationException("RocketMQ has no group " + group + ", or uses it internally");
+            }
+        }
         if (!job.topics().isEmpty() || !job.groups().isEmpty()) {
             topics.removeIf(topic -> {
                 String group = TopicNames.groupOf(topic);

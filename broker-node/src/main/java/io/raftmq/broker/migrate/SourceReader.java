@@ -28,7 +28,8 @@ final class SourceReader {
             if (pull.next() < offset) {
                 throw new MigrationException(
                         "the source's queue ends at offset " + end + ", but the mirror is at " + offset
-                                + "; the source lost messages, or its topic was recreated. Delete the topic here to mirror it again");
+                                + ". If that remains after a restart of the mirror, the source lost messages or its topic was"
+                                + " recreated. To mirror it again, delete the topic here; that also deletes what producers sent here");
             }
             pull.messages().stream()
                     .filter(message -> message.offset() >= offset)
