@@ -3,6 +3,8 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.gateway.grpc.proto.ClientType;
+import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Section;
 import io.raftmq.broker.http.Route;
@@ -58,7 +60,7 @@ class ConsoleTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         Map<String, String> settings = GuardedGateway.settings(dir, List.of(GuardedGateway.KEY));
-        settings.keySet().removeIf(key -> key.startsWith("rocketmq"));
+        settings.put("grpc.port", "0");
         node = Nodes.start(Nodes.config(1, dir.resolve("node"), settings));
         Nodes.await(
                 "ready",
@@ -75,7 +77,7 @@ class ConsoleTest {
                 new User("boss", true, User.Grants.NONE),
                 new User("watcher", false, User.Grants.NONE, false, true),
                 new User("shop", false, new User.Grants(List.of("open"), List.of("open"), List.of())))) {
-            admin.createUser(user, PASSWORD.toCharArray());
+            admin.createUser(user, PASSWORD.toCharArray(), RemotingProbe.secretOf(user.name()).toCharArray());
         }
     }
 
@@ -361,6 +363,43 @@ class ConsoleTest {
             assertThat(page(Links.message(kept))).contains("In the queue", "Decided by an operator");
             assertThat(page(Links.message(dropped))).contains("Rolled back");
         }
+    }
+
+    @Test
+    void rocketMqAndGrpcClientsAreListedAndConflictingSubscriptionsAreShown() throws Exception {
+        admin.createTopic("news", 1, TopicSettings.defaults());
+        try (RemotingProbe first = new RemotingProbe(node.rocketMq().brokerAddress(), "boss");
+                RemotingProbe second = new RemotingProbe(node.rocketMq().brokerAddress(), "boss");
+                GrpcProbe grpc = new GrpcProbe(node, null).as("boss")) {
+            join(first, "first<b>", "sport");
+            join(second, "second", "weather");
+            grpc.headers.put("x-mq-client-id", "third");
+            grpc.open("Telemetry", new GrpcRequests("news", "viewers").settings(ClientType.SIMPLE_CONSUMER))
+                    .next();
+            String clients = page("/clients");
+            assertThat(attribute(clients, "(?s)data-row=\"first&lt;b(.*?)</tr>"))
+                    .contains(">rocketmq<", ">boss<", ">readers<", "127.0.0.1:");
+            assertThat(attribute(clients, "(?s)data-row=\"third\"(.*?)</tr>"))
+                    .contains(">grpc<", ">boss<", ">viewers<", "127.0.0.1:");
+            assertThat(clients).doesNotContain("first<b>");
+            Nodes.await("the conflict", () -> send(as("boss", "/groups/readers")).body().contains("Members subscribe differently"));
+            assertThat(page("/groups/readers")).contains("sport", "weather").doesNotContain("first<b>");
+        }
+    }
+
+    private static void join(RemotingProbe probe, String id, String tag) throws Exception {
+        String heartbeat = "{'clientID':'%s','consumerDataSet':[{'groupName':'readers','subscriptionDataSet':[{'topic':'news','subString':'%s'}]}]}"
+                .formatted(id, tag);
+        Command response = probe.ask(Command.request(34, Map.of()).withBody(heartbeat.replace('\'', '"').getBytes(UTF_8)));
+        assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    @Test
+    void aFormWhoseCommandLinesWouldBeHugeIsRefused() throws Exception {
+        HttpResponse<String> response = postEncoded(
+                "shop", "/actions/message-send/command", "topic=open&".repeat(100) + "body=" + "x".repeat(10_000));
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("too many values");
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Shared<T> {
     private final Supplier<CompletableFuture<T>> compute;
     private @Nullable CompletableFuture<Timed<T>> current;
+    private @Nullable Timed<T> previous;
 
     private record Timed<T>(T value, long nanos) {}
 
@@ -23,9 +24,24 @@ final class Shared<T> {
         if (current == null
                 || current.isCompletedExceptionally()
                 || (current.isDone() && isOld(current.join(), maxAgeMs))) {
+            previous = current == null || current.isCompletedExceptionally() ? null : current.join();
             current = compute.get().thenApply(value -> new Timed<>(value, System.nanoTime()));
         }
         return current.thenApply(Timed::value);
+    }
+
+    /** As {@link #get}, but while a new result is computed it returns the previous one, if that is younger than {@code usableMs}. */
+    synchronized CompletableFuture<T> getWithoutWaiting(ToLongFunction<T> maxAgeMs, ToLongFunction<T> usableMs) {
+        CompletableFuture<T> next = get(maxAgeMs);
+        if (next.isDone()) {
+            previous = null;
+        }
+        return previous == null || isOld(previous, usableMs) ? next : CompletableFuture.completedFuture(previous.value());
+    }
+
+    /** The next caller waits for a new result. */
+    synchronized void invalidate() {
+        current = null;
     }
 
     private boolean isOld(Timed<T> result, ToLongFunction<T> maxAgeMs) {

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class Stats implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Stats.class);
     private static final long SNAPSHOT_MAX_AGE_MS = 1_500;
+    /** More than the console's refresh interval, so that an open page never waits. */
+    private static final long SNAPSHOT_USABLE_MS = 5_000;
+
     private static final long REPORT_MAX_AGE_MS = 100;
     private static final int FIRST_ROUND_SECONDS = 2;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -90,6 +93,19 @@ public final class Stats implements AutoCloseable {
     /** As {@link #cluster}, but not from the cache: for a view that follows a change. */
     public CompletableFuture<ClusterStats> freshCluster() {
         return snapshot.get(last -> 0);
+    }
+
+    /** As {@link #cluster}, but a snapshot of the last five seconds is returned at once, and replaced in the background. */
+    public CompletableFuture<ClusterStats> recentCluster() {
+        MetadataImage image = node.image().get();
+        return snapshot.getWithoutWaiting(
+                last -> hasSameNames(last.image(), image) ? SNAPSHOT_MAX_AGE_MS : 0,
+                last -> hasSameNames(last.image(), image) ? SNAPSHOT_USABLE_MS : 0);
+    }
+
+    /** Discards the snapshot, so that the next one follows a change just made. */
+    public void invalidate() {
+        snapshot.invalidate();
     }
 
     public History history() {

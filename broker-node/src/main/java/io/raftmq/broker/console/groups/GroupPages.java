@@ -46,7 +46,7 @@ public final class GroupPages {
     public static void addTo(Site site) {
         site.figures("/groups", (request, cluster) -> list(cluster));
         site.figures("/groups/{group}", (request, cluster) -> detail(request, cluster, site.history()));
-        site.page("/groups/{group}/outstanding", Need.OBSERVE, request -> outstanding(request, site.snapshot()));
+        site.page("/groups/{group}/outstanding", Need.OBSERVE, request -> OutstandingPage.of(request, site.snapshot()));
     }
 
     private static Page list(ClusterStats cluster) {
@@ -197,26 +197,6 @@ public final class GroupPages {
                     rate(each.rates().messagesOut()));
         }
         return table;
-    }
-
-    /** Not live, since it asks every partition. */
-    private static Page outstanding(WebRequest request, ClusterStats cluster) {
-        String group = request.path("group");
-        String topic = request.query().text("topic");
-        long uid = cluster.topic(topic)
-                .orElseThrow(() -> HttpError.notFound("there is no topic " + topic))
-                .topic()
-                .uid();
-        Table table =
-                new Table("outstanding", "group.oldest", "group.allAcked", "col.partition", "col.id", "group.unacked");
-        for (GroupDescription.Progress each : request.admin().groupProgress(group, topic)) {
-            if (each.oldestOutstanding() >= 0) {
-                MessageId id = new MessageId(uid, each.partition().partition(), each.oldestOutstanding());
-                table.row(
-                        text(topic + "/" + id.partition()), code(id).to(Links.message(id)), count(each.outstanding()));
-            }
-        }
-        return new Page(Section.GROUPS, text(group)).add(table);
     }
 
     private static Table members(GroupDescription group) {

@@ -64,13 +64,19 @@ public final class WaitingPage {
                 .filter(partition ->
                         partition.report().getPendingTimers() > 0 && (only < 0 || partition.partition() == only))
                 .toList();
-        if (pending.size() > MAX_PARTITIONS || only >= 0) {
+        List<Integer> undecided = topic.partitions().stream()
+                .filter(partition ->
+                        partition.report().getOpenTransactions() > 0 && (only < 0 || partition.partition() == only))
+                .map(PartitionStats::partition)
+                .toList();
+        boolean partial = Math.max(pending.size(), undecided.size()) > MAX_PARTITIONS;
+        if (partial || only >= 0) {
             page.add(new Block.Search(
                     "search",
                     List.of(Field.subject("topic", "col.topic"), Field.line("partition", "col.partition", "")),
                     request.query()));
         }
-        if (pending.size() > MAX_PARTITIONS) {
+        if (partial) {
             page.add(new Block.Notice(Tone.INFO, label("messages.somePartitions", MAX_PARTITIONS), Cell.NONE));
         }
         Table timers = new Table("timers", "waiting.timers", "waiting.noTimers", "col.id", "col.due", "col.stored", "");
@@ -98,14 +104,9 @@ public final class WaitingPage {
                 "waiting.checks",
                 "col.expires",
                 "");
-        List<Integer> undecided = topic.partitions().stream()
-                .filter(partition ->
-                        partition.report().getOpenTransactions() > 0 && (only < 0 || partition.partition() == only))
-                .map(PartitionStats::partition)
-                .toList();
         for (OpenTransaction each : undecided.isEmpty()
                 ? List.<OpenTransaction>of()
-                : request.admin().openTransactions(name, undecided, "", MAX_LISTED)) {
+                : request.admin().openTransactions(name, undecided.stream().limit(MAX_PARTITIONS).toList(), "", MAX_LISTED)) {
             transactions.row(
                     code(each.id()).to(Links.message(each.id())),
                     text(each.group()),

@@ -1,5 +1,7 @@
 package io.raftmq.broker.console.site;
 
+import io.raftmq.broker.http.HttpError;
+import java.util.StringJoiner;
 import io.raftmq.broker.console.view.Block;
 import io.raftmq.broker.console.view.Button;
 import io.raftmq.broker.console.view.Field;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A change that the console offers. Its form and its command line both follow from its fields. Not changed once it is registered. */
 public final class Action {
+    private static final int MAX_LINES_CHARS = 256 * 1_024;
+
     final String id;
     final String key;
     final String helpKey;
@@ -100,9 +104,14 @@ public final class Action {
         if (repeated == null) {
             return line(form, Map.of());
         }
-        return form.all(repeated.name()).stream()
-                .map(value -> line(form, Map.of(repeated.name(), value)))
-                .collect(Collectors.joining("\n"));
+        StringJoiner lines = new StringJoiner("\n");
+        for (String value : form.all(repeated.name())) {
+            // Each line repeats all other fields, so a small form could otherwise fill the heap.
+            if (lines.add(line(form, Map.of(repeated.name(), value))).length() > MAX_LINES_CHARS) {
+                throw HttpError.badRequest("parameter '" + repeated.name() + "' has too many values; select fewer");
+            }
+        }
+        return lines.toString();
     }
 
     private String line(Params form, Map<String, String> chosen) {

@@ -101,7 +101,7 @@ public final class Site {
 
     /** The caller must have checked that the user may see what it shows of it. */
     public ClusterStats snapshot() throws Exception {
-        return stats.cluster().get(10, TimeUnit.SECONDS);
+        return stats.recentCluster().get(10, TimeUnit.SECONDS);
     }
 
     public History history() {
@@ -110,7 +110,7 @@ public final class Site {
 
     /** So that the page after a change shows it. */
     void refreshSnapshot() {
-        var unused = stats.freshCluster();
+        stats.invalidate();
     }
 
     WebResponse render(WebRequest request, Page page) {
