@@ -57,6 +57,7 @@
     <jspecify.version>1.0.0</jspecify.version>
 
     <junit.version>5.14.1</junit.version>
+    <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
