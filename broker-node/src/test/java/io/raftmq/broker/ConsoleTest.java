@@ -3,10 +3,10 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.gateway.grpc.proto.ClientType;
-import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Section;
+import io.raftmq.broker.gateway.grpc.proto.ClientType;
+import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.http.Route;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
@@ -77,7 +77,10 @@ class ConsoleTest {
                 new User("boss", true, User.Grants.NONE),
                 new User("watcher", false, User.Grants.NONE, false, true),
                 new User("shop", false, new User.Grants(List.of("open"), List.of("open"), List.of())))) {
-            admin.createUser(user, PASSWORD.toCharArray(), RemotingProbe.secretOf(user.name()).toCharArray());
+            admin.createUser(
+                    user,
+                    PASSWORD.toCharArray(),
+                    RemotingProbe.secretOf(user.name()).toCharArray());
         }
     }
 
@@ -382,16 +385,36 @@ class ConsoleTest {
             assertThat(attribute(clients, "(?s)data-row=\"third\"(.*?)</tr>"))
                     .contains(">grpc<", ">boss<", ">viewers<", "127.0.0.1:");
             assertThat(clients).doesNotContain("first<b>");
-            Nodes.await("the conflict", () -> send(as("boss", "/groups/readers")).body().contains("Members subscribe differently"));
+            Nodes.await(
+                    "the conflict",
+                    () -> send(as("boss", "/groups/readers")).body().contains("Members subscribe differently"));
             assertThat(page("/groups/readers")).contains("sport", "weather").doesNotContain("first<b>");
         }
     }
 
     private static void join(RemotingProbe probe, String id, String tag) throws Exception {
-        String heartbeat = "{'clientID':'%s','consumerDataSet':[{'groupName':'readers','subscriptionDataSet':[{'topic':'news','subString':'%s'}]}]}"
-                .formatted(id, tag);
-        Command response = probe.ask(Command.request(34, Map.of()).withBody(heartbeat.replace('\'', '"').getBytes(UTF_8)));
+        String heartbeat =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'readers','subscriptionDataSet':[{'topic':'news','subString':'%s'}]}]}"
+                        .formatted(id, tag);
+        Command response = probe.ask(Command.request(34, Map.of())
+                .withBody(heartbeat.replace('\'', '"').getBytes(UTF_8)));
         assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    @Test
+    void aKeyIsFoundInEveryPartitionInOrder() throws Exception {
+        admin.createTopic("spread", 9, TopicSettings.defaults());
+        Message.Builder message = Message.builder("spread").key("k").body("x");
+        MessageId first = producer.send(message.partition(0).build()).messageId();
+        MessageId eighth = producer.send(message.partition(7).build()).messageId();
+        MessageId last = producer.send(message.partition(8).build()).messageId();
+        MessageId delayed =
+                producer.send(message.delay(Duration.ofHours(1)).build()).messageId();
+        assertThat(Pattern.compile("data-row=\"([^\"]+)")
+                        .matcher(page("/messages?topic=spread&key=k"))
+                        .results())
+                .extracting(row -> MessageId.parse(row.group(1)))
+                .containsExactly(first, eighth, delayed, last);
     }
 
     @Test

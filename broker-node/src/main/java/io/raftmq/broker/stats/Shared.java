@@ -36,7 +36,9 @@ final class Shared<T> {
         if (next.isDone()) {
             previous = null;
         }
-        return previous == null || isOld(previous, usableMs) ? next : CompletableFuture.completedFuture(previous.value());
+        return previous == null || isOld(previous, usableMs)
+                ? next
+                : CompletableFuture.completedFuture(previous.value());
     }
 
     /** The next caller waits for a new result. */

@@ -1,20 +1,20 @@
 package io.raftmq.chaos.console;
 
-import java.util.function.BooleanSupplier;
-import io.raftmq.chaos.cluster.BrokerCommand;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.chaos.cluster.NodeLayout;
-import java.nio.file.Path;
-import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.sun.security.auth.module.UnixSystem;
-import java.io.File;
+import io.raftmq.chaos.cluster.BrokerCommand;
 import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.NodeLayout;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptException;
 import org.openqa.selenium.NoSuchElementException;
@@ -75,14 +75,15 @@ final class Browser implements AutoCloseable {
         if (given != null) {
             return new File(given);
         }
-        String directories =
-                System.getenv("PATH") + File.pathSeparator + BrokerCommand.deploy().resolveSibling("target/ci-tools/browser/bin");
+        String directories = System.getenv("PATH")
+                + File.pathSeparator
+                + BrokerCommand.deploy().resolveSibling("target/ci-tools/browser/bin");
         return Stream.of(directories.split(File.pathSeparator, -1))
                 .map(directory -> new File(directory, program))
                 .filter(File::canExecute)
                 .findFirst()
-                .orElseGet(() -> abort(
-                        program + " is not on the PATH: run .ci/install-browser, or set -Draftmq." + program + "=FILE"));
+                .orElseGet(() -> abort(program + " is not on the PATH: run .ci/install-browser, or set -Draftmq."
+                        + program + "=FILE"));
     }
 
     void open(String url) {
@@ -108,7 +109,8 @@ final class Browser implements AutoCloseable {
     /** The visible text of all matching elements, one per line. */
     String text(String selector) {
         return (String) run(
-                "return [...document.querySelectorAll(arguments[0])].map(each => each.innerText).join('\\n')", selector);
+                "return [...document.querySelectorAll(arguments[0])].map(each => each.innerText).join('\\n')",
+                selector);
     }
 
     long count(String selector) {

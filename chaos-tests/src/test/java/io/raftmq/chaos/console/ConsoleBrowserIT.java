@@ -1,38 +1,39 @@
 package io.raftmq.chaos.console;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.CleanupMode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.NodeLayout;
+import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.client.ClientOptions;
-import io.raftmq.client.wire.scram.ClusterKey;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
+import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
-import org.junit.jupiter.api.MethodOrderer;
-import io.raftmq.chaos.cluster.NodeLayout;
-import java.nio.file.Path;
-import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.TestMethodOrder;
-import io.raftmq.client.TopicDescription;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.raftmq.chaos.cluster.Deadline;
-import io.raftmq.client.Message;
-import io.raftmq.client.Producer;
-import io.raftmq.client.User;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.User;
+import io.raftmq.client.wire.scram.ClusterKey;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's journeys through the console of three node processes, in one browser, which must log nothing. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -49,7 +50,11 @@ class ConsoleBrowserIT {
     static void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         browser = new Browser(directory.resolve("profile"));
         browser.run("console.debug('probe')");
-        assertThat(browser.takeLog()).as("the log is captured").singleElement().asString().contains("probe");
+        assertThat(browser.takeLog())
+                .as("the log is captured")
+                .singleElement()
+                .asString()
+                .contains("probe");
         Path key = Files.writeString(directory.resolve("key"), KEY);
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         cluster = ProcessCluster.of(directory, 3, Map.of("access", "require", "access.key-file", key.toString()));
@@ -143,8 +148,10 @@ class ConsoleBrowserIT {
         browser.await("the preview", () -> browser.count("#preview td") > 0);
         assertThat(browser.text("#preview td").split("\\s+")).containsExactly("0", "2", "0", "0", "2");
         browser.type("#field-confirm", "adit\n");
-        browser.await("Enter only previews", () -> browser.run("return document.getElementById('field-confirm').value")
-                .equals(""));
+        browser.await(
+                "Enter only previews",
+                () -> browser.run("return document.getElementById('field-confirm').value")
+                        .equals(""));
         browser.type("#field-confirm", "adit");
         browser.click("#action-submit");
         browser.awaitText("dialog .notice", "does not match");
@@ -221,7 +228,11 @@ class ConsoleBrowserIT {
     }
 
     private static TopicDescription.Partition payments() {
-        return client.admin().describeTopic("payments").orElseThrow().partitions().get(0);
+        return client.admin()
+                .describeTopic("payments")
+                .orElseThrow()
+                .partitions()
+                .get(0);
     }
 
     private static String url(int node, String path) {
@@ -246,7 +257,8 @@ class ConsoleBrowserIT {
     }
 
     private static MessageId send(String topic, String key) {
-        return producer.send(Message.builder(topic).key(key).body("about " + key).build())
+        return producer.send(
+                        Message.builder(topic).key(key).body("about " + key).build())
                 .messageId();
     }
 

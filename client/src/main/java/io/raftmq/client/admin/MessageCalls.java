@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Single messages: found, traced, delivered again; and those that are held until their time. Thread-safe. */
 final class MessageCalls {
+    private static final int SEARCHED_AT_ONCE = 8;
+
     private final TopicCalls topics;
     private final LeaderCalls leaders;
     private final Duration patience;
@@ -50,14 +52,20 @@ final class MessageCalls {
 
     Stream<MessageView> find(MessageQuery query) {
         TopicInfo topic = topics.info(query.topic());
-        return IntStream.range(0, topic.getPartitionsCount())
+        List<MessageSearch> searches = IntStream.range(0, topic.getPartitionsCount())
                 .filter(number -> query.partition() < 0 || query.partition() == number)
-                .mapToObj(number -> new TopicPartition(query.topic(), number))
-                .flatMap(partition -> StreamSupport.stream(
-                        Spliterators.spliteratorUnknownSize(
-                                new MessageSearch(query, partition, topic.getUid(), leaders, patience),
-                                Spliterator.ORDERED | Spliterator.NONNULL),
-                        false));
+                .mapToObj(number -> new MessageSearch(
+                        query, new TopicPartition(query.topic(), number), topic.getUid(), leaders, patience))
+                .toList();
+        return IntStream.range(0, searches.size()).boxed().flatMap(index -> {
+            if (index % SEARCHED_AT_ONCE == 0) {
+                searches.subList(index, Math.min(searches.size(), index + SEARCHED_AT_ONCE))
+                        .forEach(MessageSearch::prefetch);
+            }
+            return StreamSupport.stream(
+                    Spliterators.spliteratorUnknownSize(searches.get(index), Spliterator.ORDERED | Spliterator.NONNULL),
+                    false);
+        });
     }
 
     Optional<MessageView> message(MessageId id) {

@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What a query finds in one partition, a page at a time. Not thread-safe. */
 final class MessageSearch implements Iterator<MessageView> {
@@ -45,6 +47,9 @@ final class MessageSearch implements Iterator<MessageView> {
     private long next = -1;
     private long end = Long.MAX_VALUE;
     private boolean done;
+    private @Nullable CompletableFuture<Found> prefetched;
+
+    private record Found(boolean held, Reply<FindMessagesResponse> reply) {}
 
     MessageSearch(MessageQuery query, TopicPartition partition, long topicUid, LeaderCalls leaders, Duration patience) {
         this.query = query;
@@ -70,22 +75,37 @@ final class MessageSearch implements Iterator<MessageView> {
         return page.remove();
     }
 
+    /** Requests the first page of a search by key or unique id without waiting. Call it at most once, before iterating. */
+    void prefetch() {
+        if (usesIndex()) {
+            prefetched = ask(true, 0)
+                    .thenCompose(first -> first.reply().header().getDone()
+                                    && first.reply().header().getBatchesCount() == 0
+                            ? ask(false, 0)
+                            : CompletableFuture.completedFuture(first));
+        }
+    }
+
+    private boolean usesIndex() {
+        return query.key() != null || query.uniqueId() != null;
+    }
+
     private void turn() {
-        if (query.key() != null || query.uniqueId() != null) {
+        if (usesIndex()) {
             turnFound();
         } else {
             turnRead();
         }
     }
 
-    private void turnFound() {
+    private CompletableFuture<Found> ask(boolean amongHeld, long fromOffset) {
         FindMessagesRequest.Builder request = FindMessagesRequest.newBuilder()
                 .setTopicUid(topicUid)
                 .setPartition(partition.partition())
                 .setFromMs(millis(query.from()))
                 .setToMs(millis(query.to()))
-                .setHeld(held)
-                .setFromOffset(Math.max(0, next))
+                .setHeld(amongHeld)
+                .setFromOffset(fromOffset)
                 .setMaxMessages(PAGE);
         String key = query.key();
         String uniqueId = query.uniqueId();
@@ -94,15 +114,25 @@ final class MessageSearch implements Iterator<MessageView> {
         } else if (uniqueId != null) {
             request.setUniqueId(uniqueId);
         }
-        Reply<FindMessagesResponse> reply = Blocking.await(leaders.call(new LeaderCalls.Ask<>(
-                partition.topic(),
-                partition.partition(),
-                ApiKey.FIND_MESSAGES,
-                uid -> request.build(),
-                FindMessagesResponse.parser(),
-                Duration.ZERO,
-                patience,
-                () -> true)));
+        return leaders.call(new LeaderCalls.Ask<>(
+                        partition.topic(),
+                        partition.partition(),
+                        ApiKey.FIND_MESSAGES,
+                        uid -> request.build(),
+                        FindMessagesResponse.parser(),
+                        Duration.ZERO,
+                        patience,
+                        () -> true))
+                .thenApply(reply -> new Found(amongHeld, reply));
+    }
+
+    private void turnFound() {
+        Found found = Blocking.await(prefetched != null ? prefetched : ask(held, Math.max(0, next)));
+        prefetched = null;
+        held = found.held();
+        Reply<FindMessagesResponse> reply = found.reply();
+        String key = query.key();
+        String uniqueId = query.uniqueId();
         for (MessageView message : read(reply.header().getBatchesList(), reply)) {
             if (key != null ? message.keys().contains(key) : uniqueId != null && uniqueId.equals(message.uniqueId())) {
                 page.add(held ? held(message) : message);
@@ -183,7 +213,7 @@ final class MessageSearch implements Iterator<MessageView> {
         }
     }
 
-    private static long millis(@org.jspecify.annotations.Nullable Instant time) {
+    private static long millis(@Nullable Instant time) {
         return time == null ? 0 : time.toEpochMilli();
     }
 }

@@ -30,7 +30,6 @@ import io.raftmq.broker.stats.History;
 import io.raftmq.broker.stats.SubscriptionStats;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
-import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import java.time.Duration;

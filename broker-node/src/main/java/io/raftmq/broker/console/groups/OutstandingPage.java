@@ -1,32 +1,32 @@
 package io.raftmq.broker.console.groups;
 
-import io.raftmq.broker.stats.ClusterStats;
-import java.util.Comparator;
-import io.raftmq.client.wire.proto.FetchOffsetRequest;
-import io.raftmq.client.wire.proto.FetchOffsetResponse;
-import io.raftmq.broker.http.HttpError;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import io.raftmq.broker.stats.TopicStats;
-import io.raftmq.broker.http.WebRequest;
 import static io.raftmq.broker.console.view.Cell.code;
 import static io.raftmq.broker.console.view.Cell.count;
 import static io.raftmq.broker.console.view.Cell.label;
 import static io.raftmq.broker.console.view.Cell.text;
 
-import io.raftmq.broker.console.view.Field;
 import io.raftmq.broker.api.Request;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.broker.console.view.Block;
 import io.raftmq.broker.console.view.Cell;
+import io.raftmq.broker.console.view.Field;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Page;
 import io.raftmq.broker.console.view.Section;
 import io.raftmq.broker.console.view.Table;
 import io.raftmq.broker.console.view.Tone;
+import io.raftmq.broker.http.HttpError;
+import io.raftmq.broker.http.WebRequest;
 import io.raftmq.broker.stats.Backlog;
+import io.raftmq.broker.stats.ClusterStats;
 import io.raftmq.broker.stats.GroupProgress;
+import io.raftmq.broker.stats.TopicStats;
 import io.raftmq.client.MessageId;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.FetchOffsetRequest;
+import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** A group's oldest unacknowledged messages in a topic. It asks only partitions that have some, the blocked ones first. */
 final class OutstandingPage {
@@ -66,11 +66,13 @@ final class OutstandingPage {
                     .setPartition(each.partition())
                     .build();
             FetchOffsetResponse progress = request.client()
-                    .call(Request.of(ApiKey.FETCH_OFFSET, fetch, FetchOffsetResponse.parser()).asRepeatable())
+                    .call(Request.of(ApiKey.FETCH_OFFSET, fetch, FetchOffsetResponse.parser())
+                            .asRepeatable())
                     .get(10, TimeUnit.SECONDS)
                     .header();
             if (progress.hasShared() && progress.getShared().getOldestOutstanding() >= 0) {
-                MessageId id = new MessageId(uid, each.partition(), progress.getShared().getOldestOutstanding());
+                MessageId id = new MessageId(
+                        uid, each.partition(), progress.getShared().getOldestOutstanding());
                 table.row(
                         text(name + "/" + id.partition()),
                         code(id).to(Links.message(id)),

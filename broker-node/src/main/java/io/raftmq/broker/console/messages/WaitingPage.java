@@ -106,7 +106,9 @@ public final class WaitingPage {
                 "");
         for (OpenTransaction each : undecided.isEmpty()
                 ? List.<OpenTransaction>of()
-                : request.admin().openTransactions(name, undecided.stream().limit(MAX_PARTITIONS).toList(), "", MAX_LISTED)) {
+                : request.admin()
+                        .openTransactions(
+                                name, undecided.stream().limit(MAX_PARTITIONS).toList(), "", MAX_LISTED)) {
             transactions.row(
                     code(each.id()).to(Links.message(each.id())),
                     text(each.group()),

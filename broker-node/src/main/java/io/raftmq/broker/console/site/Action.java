@@ -1,20 +1,19 @@
 package io.raftmq.broker.console.site;
 
-import io.raftmq.broker.http.HttpError;
-import java.util.StringJoiner;
 import io.raftmq.broker.console.view.Block;
 import io.raftmq.broker.console.view.Button;
 import io.raftmq.broker.console.view.Field;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Permission;
+import io.raftmq.broker.http.HttpError;
 import io.raftmq.broker.http.Params;
 import io.raftmq.broker.http.WebRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A change that the console offers. Its form and its command line both follow from its fields. Not changed once it is registered. */
