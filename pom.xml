@@ -87,6 +87,8 @@
 
     <!-- The JUnit tags that Surefire runs. The default is the first tier; see CONTRIBUTING.md. -->
     <test.tags>!cluster</test.tags>
+    <!-- The first tier's tests use one core each and no fixed port, so two JVMs run them. -->
+    <test.forks>2</test.forks>
     <test.surefire.skip>${skipTests}</test.surefire.skip>
     <!-- Failsafe does not know -DskipTests, and would run the chaos suite for who only wants the jars. -->
     <skipTests>false</skipTests>
@@ -353,7 +355,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags}</argLine>
+            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <forkCount>${test.forks}</forkCount>
             <groups>${test.tags}</groups>
             <skipTests>${test.surefire.skip}</skipTests>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
@@ -571,6 +574,7 @@
       </modules>
       <properties>
         <test.tags>cluster</test.tags>
+        <test.forks>1</test.forks>
       </properties>
     </profile>
     <profile>
@@ -580,6 +584,7 @@
         <module>chaos-tests/rocketmq</module>
       </modules>
       <properties>
+        <test.forks>1</test.forks>
         <test.surefire.skip>true</test.surefire.skip>
         <skipITs>true</skipITs>
       </properties>
@@ -593,6 +598,7 @@
         <module>chaos-tests/rocketmq/grpc</module>
       </modules>
       <properties>
+        <test.forks>1</test.forks>
         <test.surefire.skip>true</test.surefire.skip>
       </properties>
     </profile>
@@ -605,6 +611,7 @@
       </modules>
       <properties>
         <test.tags />
+        <test.forks>1</test.forks>
         <test.jvm.jit />
         <test.jvm.seconds>172800</test.jvm.seconds>
       </properties>
@@ -639,6 +646,7 @@
         </property>
       </activation>
       <properties>
+        <test.forks>1</test.forks>
         <test.tags />
       </properties>
     </profile>

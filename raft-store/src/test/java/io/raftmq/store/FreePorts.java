@@ -10,8 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * no outgoing connection, such as a peer's attempt to reach a node that is down, gets one before its node is back.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int COUNT = 10_000;
+    private static final int COUNT = 5_000;
+    /** The two test JVMs that run at once have separate ranges. */
+    private static final int FIRST = 10_000 + COUNT * (Integer.getInteger("test.fork", 0) % 2);
+
     private static final AtomicInteger NEXT =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 31 % COUNT));
 
