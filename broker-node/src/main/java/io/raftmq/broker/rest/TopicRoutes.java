@@ -114,10 +114,13 @@ final class TopicRoutes {
         int partitions = in.integer("partitions", 1, 10_000, 0);
         TopicSettings settings = settings(in, null);
         Integer replicas = in.integer("replicationFactor", 1, Integer.MAX_VALUE);
-        if (replicas != null) {
-            in.admin().setReplicationFactor(in.topic(), replicas);
+        TopicDescription altered = in.admin().alterTopic(in.topic(), partitions, settings);
+        if (replicas == null) {
+            return CliModels.topic(altered);
         }
-        return CliModels.topic(in.admin().alterTopic(in.topic(), partitions, settings));
+        // Last, because it may erase replicas: that must not happen if another part of the request is refused.
+        in.admin().setReplicationFactor(in.topic(), replicas);
+        return CliModels.topic(existing(in, in.topic()));
     }
 
     private static Object describe(Input in) {

@@ -129,9 +129,15 @@ final class TopicCommand {
             throws IOException {
         try (RaftMqClient client = root.connect()) {
             if (replicas != null) {
-                resize(client.admin(), name, replicas, confirmation);
+                confirmErasure(client.admin(), name, replicas, confirmation);
             }
-            root.print(Descriptions.topic(client.admin().alterTopic(name, partitions, settings(settings))));
+            TopicDescription topic = client.admin().alterTopic(name, partitions, settings(settings));
+            if (replicas != null) {
+                // Last, because it may erase replicas: that must not happen if another change is refused.
+                client.admin().setReplicationFactor(name, replicas);
+                topic = client.admin().describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
+            }
+            root.print(Descriptions.topic(topic));
             Duration retention = settings(settings).retention();
             if (retention != null && !retention.isNegative() && retention.toHours() == 0) {
                 root.warn("messages older than " + Units.text(retention)
@@ -153,7 +159,7 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    private void resize(Admin admin, String name, int replicas, Confirmation confirmation) throws IOException {
+    private void confirmErasure(Admin admin, String name, int replicas, Confirmation confirmation) throws IOException {
         TopicDescription topic = admin.describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
         int erased = topic.partitions().stream()
                 .mapToInt(partition -> Math.max(0, partition.replicas().size() - replicas))
@@ -164,7 +170,6 @@ final class TopicCommand {
                     + " of its nodes are down");
             confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
         }
-        admin.setReplicationFactor(name, replicas);
     }
 
     private static TopicSettings settings(@Nullable Settings given) {
