@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Starts nodes for tests, on free ports. */
 final class Nodes {
-    private static final int FIRST_PORT = 21_000;
-    private static final int PORTS = 10_000;
+    private static final int PORTS = 5_000;
+    /** The two test JVMs that run at once have separate ranges. */
+    private static final int FIRST_PORT = 21_000 + PORTS * (Integer.getInteger("test.fork", 0) % 2);
+
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 31 % PORTS));
 

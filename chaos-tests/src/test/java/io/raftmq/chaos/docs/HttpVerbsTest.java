@@ -82,6 +82,8 @@ final class HttpVerbsTest {
             standalone  = starts a process
             recover     = works on stopped nodes
             dump        = reads the files of a stopped node
+            backup      = streams between the cluster and a store that only the caller reaches
+            restore     = reads from such a store
             bench       = generates load, which must not come from the node that it measures
             """);
 

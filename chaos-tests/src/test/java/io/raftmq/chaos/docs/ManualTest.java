@@ -20,7 +20,7 @@ final class ManualTest {
 
     /** Names that belong to other software, or that the sources spell differently. */
     private static final Set<String> FOREIGN =
-            Set.of("prometheus.yml", "SnapshotExecutorImpl", "RMQS", "postSubscriptionWhenPull");
+            Set.of("sslEnabled", "prometheus.yml", "SnapshotExecutorImpl", "RMQS", "postSubscriptionWhenPull");
 
     private final List<String> problems = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class ManualTest {
     void metricsExist() {
         String reference = Repository.read("docs/reference/metrics.md");
         for (String page : currentPages()) {
-            Repository.find("\\b(raftmq_\\w*[a-z])(?![\\w*])", Repository.read(page))
+            Repository.find("\\b(raftmq_\\w*[a-z])(?![\\w*]|\\.proto)", Repository.read(page))
                     .filter(metric -> !reference.contains("`" + metric + "`")
                             && !reference.contains(
                                     "`" + metric.replaceFirst("_(bucket|count|sum)$", "") + "` | histogram"))
