@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +66,9 @@ public final class DirectoryStore implements BackupStore {
     @Override
     public NavigableMap<String, Long> list(String prefix) throws IOException {
         NavigableMap<String, Long> sizes = new TreeMap<>();
-        Files.walkFileTree(root.resolve(prefix), new SimpleFileVisitor<>() {
+        // Links are followed as in get and put. If the manifests were not listed, a prune would delete every chunk.
+        Set<FileVisitOption> options = Set.of(FileVisitOption.FOLLOW_LINKS);
+        Files.walkFileTree(root.resolve(prefix), options, Integer.MAX_VALUE, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 sizes.put(root.relativize(file).toString().replace(File.separatorChar, '/'), attributes.size());

@@ -147,6 +147,14 @@ class BackupFormatTest {
     }
 
     @Test
+    void pruneSeesManifestsBehindASymbolicLink() throws IOException {
+        Files.createSymbolicLink(dir.resolve("backups"), Files.move(dir.resolve("backups"), dir.resolve("moved")));
+        Prune prune = new Prune(store, Clock.systemUTC());
+        assertThat(prune.run(prune.plan(1)).chunks()).isZero();
+        verify();
+    }
+
+    @Test
     void pruneRefusesIfAKeptManifestIsUnreadable() throws IOException {
         store.put("backups/" + LATER, new byte[0]);
         assertThatThrownBy(() -> new Prune(store, Clock.systemUTC()).plan(1)).hasMessageContaining(LATER);
