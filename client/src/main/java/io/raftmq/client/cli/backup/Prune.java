@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Deletes old backups, and the chunks that no other backup needs. */
 public final class Prune {
@@ -52,15 +53,27 @@ public final class Prune {
         }
     }
 
-    /** Fails if a kept manifest cannot be read, since its chunks are unknown then. */
+    /**
+     * Fails if a kept manifest cannot be read, since its chunks are unknown then; and if the newest backup lacks a chunk,
+     * since an older one may be the last that is complete.
+     */
     private Map<String, Long> unused(List<String> kept) throws IOException {
         Map<String, Long> unused = store.list(ChunkFormat.PREFIX);
         unused.keySet().removeIf(ChunkFormat.KEY.asMatchPredicate().negate());
+        Set<String> stored = Set.copyOf(unused.keySet());
         for (String id : kept) {
+            boolean newest = id.equals(kept.get(kept.size() - 1));
             BackupManifest manifest = backups.manifest(id);
             for (BackupPartition partition : manifest.getPartitionsList()) {
                 ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
-                Backups.chunks(partition).forEach(chunk -> unused.remove(format.key(chunk)));
+                for (var chunk : Backups.chunks(partition)) {
+                    String key = format.key(chunk);
+                    if (newest && !stored.contains(key)) {
+                        throw new BadBackupException(
+                                key, "of the newest backup is missing; run backup create --full before pruning");
+                    }
+                    unused.remove(key);
+                }
             }
         }
         return unused;

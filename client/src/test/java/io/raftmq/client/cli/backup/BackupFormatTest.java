@@ -155,6 +155,13 @@ class BackupFormatTest {
     }
 
     @Test
+    void pruneRefusesIfTheNewestBackupLacksAChunk() throws IOException {
+        String chunk = store.list("chunks/").keySet().iterator().next();
+        store.delete(chunk);
+        assertThatThrownBy(() -> new Prune(store, Clock.systemUTC()).plan(1)).hasMessageContaining(chunk);
+    }
+
+    @Test
     void pruneRefusesIfAKeptManifestIsUnreadable() throws IOException {
         store.put("backups/" + LATER, new byte[0]);
         assertThatThrownBy(() -> new Prune(store, Clock.systemUTC()).plan(1)).hasMessageContaining(LATER);
