@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
@@ -82,6 +83,23 @@ class ClassicGroupsTest {
                         .describeGroup(group)
                         .filter(known -> known.members().equals(List.of(ids)))
                         .isPresent());
+    }
+
+    @Test
+    @Order(0)
+    void aStartAtATimeHoldsWhenOnlyAnotherNodeHasTheHeartbeat() throws Exception {
+        try (ClassicMember heard = new ClassicMember(cluster.node(2), "t", "since", TOPIC);
+                ClassicMember asking = new ClassicMember(cluster.node(1), "t", "since", TOPIC)) {
+            heard.ask(
+                    34,
+                    Map.of(),
+                    "{'clientID':'t','consumerDataSet':[{'groupName':'since','consumeFromWhere':'CONSUME_FROM_TIMESTAMP'}]}");
+            Nodes.await(
+                    "node 1 lists the member",
+                    () -> asking.ask(38, Map.of(), "").code() == 0);
+            assertThat(asking.ask(14, Map.of(), "").code()).isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+            heard.leave();
+        }
     }
 
     @Test

@@ -15,12 +15,15 @@ import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The committed offsets of consumer groups. */
 final class CommitHandlers {
     private static final int QUERY_CONSUMER_OFFSET = 14;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int CLIENT_TIMEOUT_MS = 5_000;
+    private static final int AWAIT_MEMBER_MS = 1_000;
+    private static final int RECHECK_MS = 50;
     private static final long YOUNG_BYTES = 1L << 30;
 
     /** Longer than a client waits for a query: old clients take any error response for "no offset", and skip to the end. */
@@ -31,6 +34,9 @@ final class CommitHandlers {
     private final GroupReporter reporter;
     private final Rebalances rebalances;
     private final PushGroups pushGroups;
+
+    /** A pull consumer may send no heartbeats. It waits for the first of its queues only. */
+    private volatile String lastGroupWithoutMembers = "";
 
     CommitHandlers(
             GatewayContext context,
@@ -65,15 +71,37 @@ final class CommitHandlers {
                 .build();
         return rebalances
                 .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request, TIMEOUT))
-                .thenApply(queue -> {
-                    if (queue.getOffset() >= 0) {
-                        return queue.getOffset();
-                    }
-                    if (startsAtBeginning(exchange, group, topic, partition, queue)) {
-                        return queue.getLogStartOffset();
-                    }
-                    throw new RefusedException(ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
-                });
+                .thenCompose(queue -> queue.getOffset() >= 0
+                        ? CompletableFuture.completedFuture(queue.getOffset())
+                        : awaitMember(exchange, group, AWAIT_MEMBER_MS).thenApply(done -> {
+                            if (startsAtBeginning(exchange, group, topic, partition, queue)) {
+                                return queue.getLogStartOffset();
+                            }
+                            throw new RefusedException(
+                                    ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
+                        }));
+    }
+
+    /** A client begins to rebalance after its first heartbeat, which another node may have received. */
+    private CompletableFuture<@Nullable Void> awaitMember(Exchange exchange, String group, int remainingMs) {
+        if (member(exchange, group) != null
+                || exchange.image().nodes().size() == 1
+                || group.equals(lastGroupWithoutMembers)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (remainingMs <= 0) {
+            lastGroupWithoutMembers = group;
+            return CompletableFuture.completedFuture(null);
+        }
+        return exchange.after(RECHECK_MS).thenCompose(due -> awaitMember(exchange, group, remainingMs - RECHECK_MS));
+    }
+
+    /** The member that asks; any member if its heartbeat has not arrived on this connection yet. */
+    private @Nullable Member member(Exchange exchange, String group) {
+        String client = exchange.connection().clientId();
+        return client.isEmpty()
+                ? context.clients().members(group).stream().findFirst().orElse(null)
+                : context.clients().member(group, client);
     }
 
     /**
@@ -85,7 +113,7 @@ final class CommitHandlers {
         if (exchange.request().text("setZeroIfNotFound", "").equals("false")) {
             return false;
         }
-        Member member = context.clients().member(group, exchange.connection().clientId());
+        Member member = member(exchange, group);
         if (member != null && topic.name().startsWith(TopicNames.RETRY_PREFIX)) {
             return true;
         }
