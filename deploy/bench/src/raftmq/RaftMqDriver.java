@@ -3,7 +3,9 @@ package peers;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageListener;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.PullConsumer;
@@ -18,13 +20,18 @@ import io.raftmq.client.TopicSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * RaftMQ by its own client, with the client's defaults, for the bench that also drives the peers. Options:
  * bootstrap=host:port,...; consumer=pull|push (pull reads by offset, push under leases); from=end (pull: not from the
- * beginning); compression= and batchBytes= of a sender; createSecs= (at most, until each partition of a new topic has a leader).
+ * beginning); idempotent=1 (push: through the idempotent listener); createSecs= (at most, until each partition of a new topic
+ * has a leader). Of a sender: compression=, batchBytes=, keyed=1, messageGroups=N, ownClient=1 (its own connections).
+ * It must compile against the released client too, which {@code compare --baseline} uses.
  */
 public final class RaftMqDriver implements Driver {
+    private final String bootstrap;
     private final RaftMqClient client;
     private final Admin admin;
     private final long createSeconds;
@@ -32,7 +39,8 @@ public final class RaftMqDriver implements Driver {
 
     public RaftMqDriver(Map<String, String> options) {
         createSeconds = Long.parseLong(options.getOrDefault("createSecs", "60"));
-        client = RaftMqClient.connect(options.getOrDefault("bootstrap", "127.0.0.1:9711,127.0.0.1:9712,127.0.0.1:9713"));
+        bootstrap = options.getOrDefault("bootstrap", "127.0.0.1:9711,127.0.0.1:9712,127.0.0.1:9713");
+        client = RaftMqClient.connect(bootstrap);
         admin = client.admin();
     }
 
@@ -76,11 +84,18 @@ public final class RaftMqDriver implements Driver {
         if (options.containsKey("batchBytes")) {
             chosen.maxBatchBytes(Integer.parseInt(options.get("batchBytes")));
         }
-        Producer producer = client.producer(chosen.build());
+        RaftMqClient connected = options.containsKey("ownClient") ? RaftMqClient.connect(bootstrap) : client;
+        Producer producer = connected.producer(chosen.build());
+        Function<byte[], Message> messages = messages(topic, options);
         return new Sender() {
             @Override
             public void send(byte[] payload, Ack ack) {
-                producer.sendAsync(Message.of(topic, payload)).whenComplete((receipt, failure) -> ack.done(failure));
+                producer.sendAsync(messages.apply(payload)).whenComplete((receipt, failure) -> ack.done(failure));
+            }
+
+            @Override
+            public void sendAndWait(byte[] payload) {
+                producer.send(messages.apply(payload));
             }
 
             @Override
@@ -97,24 +112,41 @@ public final class RaftMqDriver implements Driver {
             @Override
             public void close() {
                 producer.close();
+                if (connected != client) {
+                    connected.close();
+                }
             }
         };
+    }
+
+    private static Function<byte[], Message> messages(String topic, Map<String, String> options) {
+        if (options.containsKey("keyed")) {
+            return body -> Message.builder(topic).body(body).tag(Keys.TAG).key(Keys.next()).build();
+        }
+        if (options.containsKey("messageGroups")) {
+            int groups = Integer.parseInt(options.get("messageGroups"));
+            AtomicInteger next = new AtomicInteger();
+            return body -> Message.builder(topic).body(body).messageGroup("group-" + next.getAndIncrement() % groups).build();
+        }
+        return body -> Message.of(topic, body);
     }
 
     @Override
     public Receiver receiver(String topic, Map<String, String> options, Sink sink) {
         String group = options.getOrDefault("group", "bench-" + System.nanoTime());
         return options.getOrDefault("consumer", "pull").equals("push")
-                ? push(topic, group, sink)
+                ? push(topic, group, options.containsKey("idempotent"), sink)
                 : pull(topic, group, options.getOrDefault("from", "beginning").equals("end"), sink);
     }
 
-    private Receiver push(String topic, String group, Sink sink) {
+    private Receiver push(String topic, String group, boolean idempotent, Sink sink) {
+        MessageListener listener = message -> {
+            sink.on(message.body());
+            return ConsumeResult.SUCCESS;
+        };
         PushConsumer consumer = client.pushConsumer(
-                PushConsumerOptions.builder(group).subscribe(topic).startFrom(StartFrom.earliest()).build(), message -> {
-                    sink.on(message.body());
-                    return ConsumeResult.SUCCESS;
-                });
+                PushConsumerOptions.builder(group).subscribe(topic).startFrom(StartFrom.earliest()).build(),
+                idempotent ? client.claims().idempotent(IdempotentOptions.byMessageId(group), listener) : listener);
         consumer.start();
         return new Receiver() {
             @Override
