@@ -14,7 +14,7 @@ import java.util.List;
  *
  * Options: workloads= (see {@link #workload}), warmSecs=, rounds=, turnSecs=; large=KEY=VALUE (the client option for
  * large batches: bulk workloads run again with it, as PEER-large); single=KEY=VALUE (the client option for sends that
- * must not wait for a batch); gate=FILE (created before each round, which starts once the file is deleted).
+ * must not wait for a batch); gate=FILE (created before each round and after the last; the run pauses until it is deleted).
  */
 final class Turns {
     private static final List<String> BULK = List.of("bulk", "keyed", "both");
@@ -47,13 +47,12 @@ final class Turns {
         }
         int status = 0;
         for (int round = 1; round <= rounds; round++) {
-            if (!gate.isEmpty()) {
-                waitAt(Path.of(gate));
-            }
+            waitAt(gate);
             for (List<String> turn : turns) {
                 status |= Bench.measure(with(turn, "round=" + round));
             }
         }
+        waitAt(gate);
         return status;
     }
 
@@ -79,8 +78,11 @@ final class Turns {
         return all;
     }
 
-    private static void waitAt(Path gate) throws IOException, InterruptedException {
-        Files.createFile(gate);
+    private static void waitAt(String file) throws IOException, InterruptedException {
+        if (file.isEmpty()) {
+            return;
+        }
+        Path gate = Files.createFile(Path.of(file));
         while (Files.exists(gate)) {
             Thread.sleep(200);
         }

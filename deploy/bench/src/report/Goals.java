@@ -4,9 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,55 +22,20 @@ final class Goals {
 
     private static final String NOT_JUDGED = "**not judged**";
     private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
-    private static final String RAFTMQ = "raftmq";
-    private static final List<String> PIPE = List.of("pipe"), KAFKA = List.of("kafka"), PEERS = List.of("kafka", "rocketmq");
-
-    /** A figure of one round's measurements; NaN if they do not have it. */
-    private interface Reading extends ToDoubleFunction<List<JsonNode>> {
-        default Reading over(Reading other) {
-            return round -> applyAsDouble(round) / other.applyAsDouble(round);
-        }
-    }
-
-    /** The measurements that {@code compare} gave this label. */
-    private record Workload(String label) {
-        Reading ours(String figure) {
-            return round -> values(round, RAFTMQ, figure).findFirst().orElse(Double.NaN);
-        }
-
-        Reading overMostOf(List<String> others, String figure) {
-            return ours(figure).over(round -> values(round, others, figure).max().orElse(Double.NaN));
-        }
-
-        Reading overLeastOf(List<String> others, String figure) {
-            return ours(figure).over(round -> values(round, others, figure).min().orElse(Double.NaN));
-        }
-
-        private DoubleStream values(List<JsonNode> round, List<String> others, String figure) {
-            return others.stream().flatMapToDouble(who -> values(round, who, figure));
-        }
-
-        /** Nothing of who did not take part. NaN of who failed to give it, for he may have been the best. */
-        private DoubleStream values(List<JsonNode> round, String who, String figure) {
-            double[] values = runsOf(who, round)
-                    .filter(run -> !failed(run) && run.path("label").asText().equals(label) && run.has(figure))
-                    .mapToDouble(run -> run.path(figure).asDouble())
-                    .toArray();
-            boolean missing = values.length == 0 && runsOf(who, round).anyMatch(Goals::failed);
-            return missing ? DoubleStream.of(Double.NaN) : DoubleStream.of(values);
-        }
-    }
+    private static final String RAFTMQ = Workload.RAFTMQ;
+    private static final List<String> PIPE = List.of("pipe"), KAFKA = Workload.KAFKA, PEERS = Workload.PEERS;
 
     private final Collection<List<JsonNode>> rounds;
     private final List<List<String>> rows = new ArrayList<>();
 
     private Goals(List<JsonNode> runs) {
-        rounds = runs.stream().collect(Collectors.groupingBy(run -> run.path("round").asInt())).values();
+        rounds = Reading.rounds(runs);
     }
 
     /** A row for each goal, with the cells of {@link #HEAD}. */
     static List<List<String>> judge(List<JsonNode> runs) {
         Goals goals = new Goals(runs);
+        goals.workloads();
         goals.throughput();
         goals.latency("1,000");
         goals.latency("5,000");
@@ -91,7 +53,7 @@ final class Goals {
         return run.has("failed");
     }
 
-    private static Stream<JsonNode> runsOf(String who, List<JsonNode> runs) {
+    static Stream<JsonNode> runsOf(String who, List<JsonNode> runs) {
         return runs.stream().filter(run -> run.path("peer").asText().equals(who));
     }
 
@@ -113,21 +75,28 @@ final class Goals {
                 + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0);
     }
 
+    private void workloads() {
+        List<String> baseline = List.of("baseline");
+        atLeast(4, "separate producers: rate against the best peer's", Workload.PRODUCERS.overMostOf(PEERS, RATE));
+        atMost(0.5, "separate producers: server CPU per message against the baseline's", Workload.PRODUCERS.overLeastOf(baseline, CPU));
+        atLeast(0.8, "bulk with a tag and a key: rate against plain", Workload.KEYED.ours(RATE).over(Workload.BULK.ours(RATE)));
+        atLeast(0.25, "idempotent listener: rate against plain", Workload.IDEMPOTENT.ours(RATE).over(Workload.PUSH.ours(RATE)));
+        atLeast(0.4, "FIFO consumption: rate against plain", Workload.FIFO.ours(RATE).over(Workload.PUSH.ours(RATE)));
+        atLeast(0.9, "bulk: rate against the baseline's (no loss, allowing 10 % for noise)", Workload.BULK.overMostOf(baseline, RATE));
+    }
+
     private void throughput() {
         Workload full = new Workload("1 KiB, 8 partitions, 4096 in flight");
         atLeast(0.5, "1 KiB: rate against the pipe's", full.overMostOf(PIPE, RATE));
-        atLeast(4, "1 KiB: rate against Kafka's", full.overMostOf(KAFKA, RATE));
-        atMost(6, "1 KiB: servers' CPU seconds a million", full.ours(CPU));
+        atLeast(4, "1 KiB: rate against Kafka's with its default batches", full.overMostOf(KAFKA, RATE));
         atLeast(0.5, "1 KiB, all kept: rate against the pipe's", new Workload("five million of 1 KiB, all kept").overMostOf(PIPE, RATE));
         atLeast(0.35, "1 partition: rate against the pipe's", new Workload("1 KiB, 1 partition, 4096 in flight").overMostOf(PIPE, RATE));
-        atLeast(3, "128 B: rate against Kafka's", new Workload("128 B, 8 partitions, 4096 in flight").overMostOf(KAFKA, RATE));
+        atLeast(3, "128 B: rate against Kafka's with its default batches", new Workload("128 B, 8 partitions, 4096 in flight").overMostOf(KAFKA, RATE));
         atLeast(4, "256 in flight: rate against the best peer's", new Workload("1 KiB, 8 partitions, 256 in flight").overMostOf(PEERS, RATE));
     }
 
     private void latency(String rate) {
         Workload paced = new Workload("1 KiB, " + rate + " a second");
-        atMost(1, rate + " a second: acknowledged, p50 ms", paced.ours("sendP50ms"));
-        atMost(1.5, rate + " a second: received, p50 ms", paced.ours("e2eP50ms"));
         atMost(1.0 / 3, rate + " a second: acknowledged, p99 against the best peer's", paced.overLeastOf(PEERS, "sendP99ms"));
         atMost(1.0 / 3, rate + " a second: received, p99 against the best peer's", paced.overLeastOf(PEERS, "e2eP99ms"));
     }
@@ -190,7 +159,7 @@ final class Goals {
     }
 
     private void row(String what, boolean moreIsBetter, double bound, Reading reading) {
-        Spread measured = new Spread(rounds.stream().map(reading::applyAsDouble).filter(Double::isFinite).toList());
+        Spread measured = reading.across(rounds);
         if (!measured.values().isEmpty()) {
             boolean reached = moreIsBetter ? measured.median() >= bound : measured.median() <= bound;
             String goal = (moreIsBetter ? "at least " : "at most ") + Spread.number(bound);

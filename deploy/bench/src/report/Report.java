@@ -76,10 +76,12 @@ public final class Report {
             new Figure("diskWriteMs", "ms that the disk took for a write, on average", false));
 
     private static final Map<String, String> DURABILITY = Map.of(
+            "baseline", "another build of RaftMQ, with its own client",
+            "rocketmq-sync", "controller mode with SYNC_FLUSH: acknowledged after an fsync on the master and an append on one slave",
             "pipe", "no broker: bytes written round and round in three files (where all are kept: appended), acknowledged when synced on a majority; what the machine allows",
             "raftmq", "acknowledged when synced on the disks of a majority (2 of 3)",
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
-            "rocketmq", "acknowledged when in the page cache of a majority (DLedger, which has no sync before ack)");
+            "rocketmq", "controller mode: acknowledged when in the page cache of the master and one slave");
 
     private static final Map<String, String> GATEWAY_DURABILITY = Map.of(
             "raftmq", "three nodes; acknowledged after an fsync on two of them",
@@ -143,14 +145,15 @@ public final class Report {
         figures.values().forEach(Collections::sort);
     }
 
-    private static String row(List<String> cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
+    private List<Table> summary() {
+        List<Table> tables = new ArrayList<>(List.of(new Table("Goals", Goals.HEAD, Goals.judge(all))));
+        tables.addAll(Standings.tables(all));
+        return tables;
     }
 
     private String markdown(String settings) {
-        StringBuilder text = new StringBuilder("### Goals\n\n" + row(Goals.HEAD) + "|---|---|---|---|\n");
-        Goals.judge(all).forEach(goal -> text.append(row(goal)));
-        text.append('\n');
+        StringBuilder text = new StringBuilder();
+        summary().forEach(table -> text.append(table.markdown()));
         runs.forEach((label, peers) -> {
             text.append("### ").append(label).append("\n\n| |");
             peers.keySet().forEach(peer -> text.append(' ').append(peer).append(" |"));
@@ -173,13 +176,16 @@ public final class Report {
 
     private String foot(String settings, String begin, String end) {
         StringBuilder text = new StringBuilder(begin + "smallest / median / largest of all rounds" + end);
-        List<String> ran = List.of("pipe", "raftmq", "kafka", "rocketmq").stream()
+        List<String> ran = List.of("pipe", "raftmq", "baseline", "kafka", "rocketmq", "rocketmq-sync").stream()
                 .filter(peer -> runs.entrySet().stream()
                         .anyMatch(run -> !run.getKey().startsWith(Goals.GATEWAY)
                                 && !run.getKey().startsWith(Goals.GRPC)
                                 && run.getValue().containsKey(peer)))
                 .toList();
         ran.forEach(peer -> text.append(begin).append(peer).append(": ").append(DURABILITY.get(peer)).append(end));
+        if (runs.containsKey(Workload.BULK.label())) {
+            Standings.METHOD.forEach(line -> text.append(begin).append(line).append(end));
+        }
         heaps.forEach((who, setup) -> text.append(begin + who + setup + end));
         if (!heaps.isEmpty()) {
             text.append(begin).append(MEMORY).append(end);
@@ -189,7 +195,7 @@ public final class Report {
                 .append(Runtime.getRuntime().availableProcessors())
                 .append(" cores, Java ")
                 .append(Runtime.version().feature())
-                .append(", clusters and client on one machine, one cluster at a time")
+                .append(", clusters and client on one machine, one cluster under load at a time")
                 .append(end);
         cold.forEach(which -> text.append(begin).append("not warm: ").append(which).append(end));
         failed.forEach(which -> text.append(begin).append("failed, and left out: ").append(which).append(end));
@@ -200,13 +206,9 @@ public final class Report {
         StringBuilder page = new StringBuilder("<!doctype html><meta charset=utf-8><title>Side by side</title><style>"
                 + "body{font:15px/1.5 system-ui,sans-serif;margin:2rem auto;max-width:60rem;color:#222}"
                 + "h2{margin:2rem 0 .3rem}h3{margin:.8rem 0 .1rem;font-size:.95rem;font-weight:600}"
-                + ".raftmq{fill:#2a6f4e}.kafka{fill:#9aa3ad}.rocketmq{fill:#c79a5b}.pipe{fill:#c9ced4}text{font-size:13px}"
+                + ".raftmq{fill:#2a6f4e}.baseline{fill:#8fbba5}[class^=kafka]{fill:#9aa3ad}[class^=rocketmq]{fill:#c79a5b}.pipe{fill:#c9ced4}text{font-size:13px}"
                 + "td,th{padding:.1rem .8rem;text-align:left}line{stroke:#222;stroke-width:1.5}</style><h1>Side by side</h1>");
-        page.append("<h2>Goals</h2><table><tr><th>").append(String.join("<th>", Goals.HEAD));
-        for (List<String> goal : Goals.judge(all)) {
-            page.append("<tr><td>").append(String.join("<td>", goal).replaceAll("\\*\\*([^*]*)\\*\\*", "<b>$1</b>"));
-        }
-        page.append("</table>");
+        summary().forEach(table -> page.append(table.html()));
         runs.forEach((label, peers) -> {
             page.append("<h2>").append(label).append("</h2>");
             for (Figure figure : FIGURES) {
@@ -244,11 +246,11 @@ public final class Report {
                 int y = 26 * row;
                 page.append(String.format(
                         Locale.ROOT,
-                        "<text x=0 y=%d>%s</text><rect class=%s x=80 y=%d width=%.1f height=18></rect>"
+                        "<text x=0 y=%d>%s</text><rect class=%s x=140 y=%d width=%.1f height=18></rect>"
                                 + "<line x1=%.1f x2=%.1f y1=%d y2=%d></line><text x=%.1f y=%d>%s</text>",
                         y + 16, peer.getKey(), peer.getKey(), y + 3, spread.median() * scale,
-                        80 + values.get(0) * scale, 80 + values.get(values.size() - 1) * scale, y + 12, y + 12,
-                        88 + most * scale, y + 16, Spread.number(spread.median())));
+                        140 + values.get(0) * scale, 140 + values.get(values.size() - 1) * scale, y + 12, y + 12,
+                        148 + most * scale, y + 16, Spread.number(spread.median())));
             }
             row++;
         }

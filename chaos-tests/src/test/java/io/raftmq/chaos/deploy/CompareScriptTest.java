@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,11 +62,18 @@ class CompareScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--queues", "--messages"})
+    @ValueSource(strings = {"--queues", "--messages", "--turn-seconds"})
     void anOptionOutOfRangeIsRefusedBeforeAnythingStarts(String option) throws Exception {
         Script run = Script.run(Map.of(), "bench/compare", "gateway", option, "0");
         assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
         assertThat(run.output()).contains(option + " must be");
+    }
+
+    @Test
+    void aBaselineWithoutJarsIsRefusedBeforeAnythingStarts() throws Exception {
+        Script run = Script.run(Map.of(), "bench/compare", "--baseline", home.toString());
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
+        assertThat(run.output()).contains(home + " has no jars");
     }
 
     private void awaitLoad(String state, Process compare) throws IOException, InterruptedException {

@@ -101,7 +101,51 @@ class ComparisonReportTest {
                         "heap limits: n1 512m",
                         "heap limits: b0 1g",
                         "Total RSS includes mapped files")
-                .doesNotContain("DLedger", "256 in flight", "shared push");
+                .doesNotContain("page cache of the master", "256 in flight", "shared push");
+    }
+
+    @Test
+    void workloadsAreJudgedAgainstEachPeersBestSettingAndAPeersWinIsListed() throws Exception {
+        Map.of(
+                        "raftmq",
+                        100,
+                        "baseline",
+                        125,
+                        "kafka",
+                        20,
+                        "kafka-large",
+                        200,
+                        "rocketmq",
+                        10,
+                        "rocketmq-sync-large",
+                        50)
+                .forEach((peer, rate) -> result(peer, 1, "bulk", "\"msgPerS\":" + rate));
+        Map.of("raftmq", 90, "baseline", 10, "kafka", 20, "rocketmq-sync", 30)
+                .forEach((peer, rate) -> result(
+                        peer,
+                        1,
+                        "separate producers, one send in flight each",
+                        "\"msgPerS\":" + rate + ",\"serverCpuSPerM\":" + 900 / rate));
+        result("raftmq", 1, "bulk with a tag and a key", "\"msgPerS\":85");
+        result("raftmq", 1, "push consumption", "\"msgPerS\":100");
+        result("raftmq", 1, "push consumption, idempotent listener", "\"msgPerS\":20");
+        result("raftmq", 1, "push consumption, FIFO with 100 message groups", "\"msgPerS\":50");
+        String report = report(0);
+        assertThat(report)
+                .contains(
+                        "separate producers: rate against the best peer's | at least 4.00 | 3.00 | **missed** |",
+                        "server CPU per message against the baseline's | at most 0.50 | 0.11 | reached |",
+                        "a tag and a key: rate against plain | at least 0.80 | 0.85 | reached |",
+                        "idempotent listener: rate against plain | at least 0.25 | 0.20 | **missed** |",
+                        "FIFO consumption: rate against plain | at least 0.40 | 0.50 | reached |",
+                        "for noise) | at least 0.90 | 0.80 | **missed** |",
+                        "| bulk | 0.80 | 0.50 | 2.00 |",
+                        "minutes apart");
+        assertThat(report.lines()
+                        .dropWhile(line -> !line.equals("### Where a peer wins"))
+                        .skip(4)
+                        .takeWhile(line -> !line.isEmpty()))
+                .containsExactly("| bulk | messages a second | kafka-large | 200 | 100 |");
     }
 
     private void gateway(String peer, int sends, int deliveries, String memory) {

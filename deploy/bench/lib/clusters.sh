@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154  # the options and paths are set by compare
+# Starts and stops the clusters (sourced by compare).
+
+# The brokers that were started and not yet stopped, each followed by a space.
+started=
+
+logged() { "$@" >>"$out/clusters.log" 2>&1; }
+cluster() { logged "$DEPLOY_DIR/cluster" "$@" --dir "$RAFTMQ_BENCH_DIR" --base-port "$base_port"; }
+baseline_cluster() {
+  RAFTMQ_LIB=$BASELINE_LIB RAFTMQ_NO_BUILD=1 logged "$baseline_scripts/cluster" "$@" --dir "$BASELINE_BENCH_DIR" --base-port "$baseline_port"
+}
+# The suite backlog compares with this one.
+empty_dir=$PEERS_HOME/raftmq-empty
+empty_port=$((base_port + 30))
+empty_cluster() { logged "$DEPLOY_DIR/cluster" "$@" --dir "$empty_dir" --base-port "$empty_port"; }
+
+# usage: start BROKER SUITE. Wipes what an earlier run left behind first.
+start() {
+  stop "$1" >/dev/null 2>&1 || true
+  started+="$1 "
+  case $1/$2 in
+    pipe/*) ;;
+    raftmq/gateway | raftmq/grpc) cluster start && find_gateways ;;
+    raftmq/*) cluster start ;;
+    baseline/*) baseline_cluster start ;;
+    kafka/*) logged "$BENCH_DIR/peers/kafka/start.sh" async ;;
+    rocketmq/gateway | rocketmq-sync/*) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync ;;
+    rocketmq/grpc) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync && logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh" ;;
+    rocketmq/*) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller ;;
+  esac
+}
+
+stop() {
+  case $1 in
+    pipe) ;;
+    raftmq)
+      [ ! -d "$empty_dir" ] || empty_cluster wipe
+      cluster wipe
+      ;;
+    baseline) baseline_cluster wipe ;;
+    *) logged "$BENCH_DIR/peers/${1%-sync}/stop.sh" wipe ;;
+  esac || return
+  started=${started/"$1 "/}
+}
+
+stop_all() {
+  local broker
+  for broker in $started; do stop "$broker" || true; done
+}
+
+# A node takes another port if its usual one is in use.
+find_gateways() {
+  RAFTMQ_BENCH_NAMESRV=$(addresses namesrv) && RAFTMQ_BENCH_GRPC=$(addresses grpc) && export RAFTMQ_BENCH_NAMESRV RAFTMQ_BENCH_GRPC
+}
+addresses() {
+  "$DEPLOY_DIR/cluster" status --json --dir "$RAFTMQ_BENCH_DIR" | grep -o "\"$1\":\"[^\"]*\"" | cut -d'"' -f4 | paste -sd';'
+}
+
+# usage: record_failure BROKER ROUND. A cluster or load generator that died cannot report its missing measurements itself.
+record_failure() {
+  printf '{"peer":"%s","round":%d,"label":"whatever else is missing","failed":true}\n' "$1" "$2" >>"$results"
+}
