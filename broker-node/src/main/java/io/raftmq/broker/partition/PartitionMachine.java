@@ -110,7 +110,7 @@ public final class PartitionMachine {
         if (effective) {
             to.state.overlay.writesTo(out);
             to.checkpoints.between(head.groupTimeMs(), entry.groupTimeMs(), to.state.groups, out);
-            apply(entry, raftIndex, term, to.state, new StatePersister(out, to.queue, to.checkpoints));
+            apply(entry, raftIndex, term, to.state, new StatePersister(out, to.state, to.queue, to.checkpoints));
         }
         if (leader != null && leader.term() == term) {
             leader.pipeline().replayed(entry.ordinal(), effective);

@@ -153,6 +153,7 @@ final class RandomPartitionLog {
             case 3 -> sendHeld(HeldBatches.timedInLane("lane", due), null);
             case 4 -> sendHeld(TestBatches.keyedTimed(due, key()), null);
             case 5 -> sendHeld(random.nextBoolean() ? TestBatches.half(2) : TestBatches.keyedHalf(key()), TERMS);
+            case 6 -> p.leader.decideProduce(IndexedBatches.of(7 + random.nextInt(3), slot -> List.of(key())), p.now);
             default -> p.leader.decideProduce(TestBatches.with(List.of(traits(), traits(), traits())), p.now);
         };
         answered(decision, stored -> lastHeldId = Math.max(lastHeldId, stored.heldId()));

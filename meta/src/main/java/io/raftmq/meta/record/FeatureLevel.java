@@ -23,6 +23,9 @@ public final class FeatureLevel {
     /** From here on waiting retries are spilled to the stored state. */
     public static final int SPILLED_RETRIES = 3;
 
+    /** From here on the key index stores many hashes in a row. */
+    public static final int PACKED_KEYS = 3;
+
     /** From here on queue-bound and exclusive groups have dead letters. */
     public static final int OWNER_DEAD_LETTERS = 3;
 

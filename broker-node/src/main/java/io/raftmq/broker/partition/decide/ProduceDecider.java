@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import java.util.function.BooleanSupplier;
+import io.raftmq.broker.partition.state.PackedKeys;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.ForgetProducers;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.ProducerState;
@@ -37,8 +40,10 @@ final class ProduceDecider {
     private final PartitionState applied;
     private final HalfDecider halves;
     private final KeyedDecider keyed;
+    private final BooleanSupplier mayPackKeys;
 
-    ProduceDecider(Pipeline pipeline, PartitionState applied, HalfDecider halves) {
+    ProduceDecider(Pipeline pipeline, PartitionState applied, HalfDecider halves, BooleanSupplier mayPackKeys) {
+        this.mayPackKeys = mayPackKeys;
         this.pipeline = pipeline;
         this.applied = applied;
         this.halves = halves;
@@ -132,6 +137,11 @@ final class ProduceDecider {
     }
 
     private Decision<Produced> store(CheckedBatch batch, SendTerms terms, long time) {
+        if (PackedKeys.suits(batch.header().count(), batch.index().hashes().size())
+                && !pipeline.view().head.packsKeys()
+                && mayPackKeys.getAsBoolean()) {
+            pipeline.append(new PartitionRecord.PackKeys(), time);
+        }
         if (batch.traits().hasDedupe()) {
             return keyed.store(batch, terms, time);
         }

@@ -17,7 +17,7 @@ public final class ByteSource {
         bytes = ByteBuffer.wrap(array);
     }
 
-    int left() {
+    public int left() {
         return bytes.remaining();
     }
 

@@ -27,6 +27,7 @@ public sealed interface PartitionRecord
                 PartitionRecord.CommitOffset,
                 PartitionRecord.DeleteGroup,
                 PartitionRecord.Trim,
+                PartitionRecord.PackKeys,
                 PartitionRecord.ForgetProducers,
                 PartitionRecord.ForgetAllProducers,
                 ClaimRecord,
@@ -111,6 +112,9 @@ public sealed interface PartitionRecord
      * @param bytesBefore bytes of all batches ever stored below logStart
      */
     record Trim(long logStart, long firstIndex, long bytesBefore) implements PartitionRecord {}
+
+    /** From now on the key index stores the hashes of a large batch in one row. */
+    record PackKeys() implements PartitionRecord {}
 
     /** Producers idle for too long, or making room, are forgotten. */
     record ForgetProducers(List<Long> ids) implements PartitionRecord {}

@@ -67,6 +67,8 @@ public final class RecordCodec {
         } else if (record instanceof Trim r) {
             to.varint(r.logStart()).varint(r.firstIndex()).varint(r.bytesBefore());
             return RecordType.TRIM;
+        } else if (record instanceof PartitionRecord.PackKeys) {
+            return RecordType.PACK_KEYS;
         } else if (record instanceof SkipLeases r) {
             to.varint(r.count());
             return RecordType.SKIP_LEASES;
@@ -132,6 +134,7 @@ public final class RecordCodec {
             case RecordType.COMMIT_OFFSET -> new CommitOffset(number(from), StateValues.readCommitted(from));
             case RecordType.DELETE_GROUP -> new DeleteGroup(number(from));
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
+            case RecordType.PACK_KEYS -> new PartitionRecord.PackKeys();
             case RecordType.SKIP_LEASES -> new SkipLeases(from.varint());
             case RecordType.SKIP_NUMBERS -> new PartitionRecord.SkipNumbers(from.varint());
             case RecordType.FORGET_ALL_PRODUCERS -> new PartitionRecord.ForgetAllProducers();

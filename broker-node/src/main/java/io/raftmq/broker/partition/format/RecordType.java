@@ -14,6 +14,7 @@ public final class RecordType {
     static final int TRIM = 10;
     static final int FORGET_PRODUCERS = 11;
     static final int SKIP_LEASES = 12;
+    static final int PACK_KEYS = 13;
     static final int SKIP_NUMBERS = 95;
     static final int FORGET_ALL_PRODUCERS = 97;
     static final int RELEASE = 20;

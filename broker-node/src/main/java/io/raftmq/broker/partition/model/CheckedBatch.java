@@ -63,10 +63,23 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         try {
             checkSizes(header, bytes, maxMessageBytes);
             return new CheckedBatch(
-                    header, BatchTraits.read(bytes, 0, header), BatchIndex.read(bytes, 0, header), bytes);
+                    header, BatchTraits.read(bytes, 0, header), inOrder(BatchIndex.read(bytes, 0, header)), bytes);
         } catch (MalformedException e) {
             throw new BatchRefusedException(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Held runs divide the hashes by slot, and cannot be stored if one lies before its run. Replay still accepts any order. */
+    private static BatchIndex inOrder(BatchIndex index) {
+        int slot = 0;
+        for (BatchIndex.Entry entry : index.hashes()) {
+            if (entry.slot() < slot) {
+                throw new BatchRefusedException(
+                        ErrorCode.MALFORMED, "the batch's index lists message " + entry.slot() + " after message " + slot);
+            }
+            slot = entry.slot();
+        }
+        return index;
     }
 
     /** Only a batch that is larger than a message may be can hold such a message: mostly nothing is looked at. */

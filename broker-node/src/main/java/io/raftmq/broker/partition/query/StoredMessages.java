@@ -73,7 +73,7 @@ public final class StoredMessages {
      * @param most hits, at least 1
      */
     public KeyHits find(long hash, long from, long to, int most) {
-        return new KeyIndex(queue.state())
+        return new KeyIndex(queue.state(), state.head)
                 .find(hash, Math.max(from, state.head.logStart()), Math.min(to, state.head.endOffset()), most);
     }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.client.wire.BatchIndex;
+import java.util.List;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.broadcast.MemberChanges;
@@ -20,11 +22,8 @@ public interface Changes
 
     default void groupRemoved(ConsumerGroup group) {}
 
-    /** Messages joined the queue; their traits, one a message, or none. */
-    default void queued(QueueEntry entry, BatchTraits traits) {}
-
-    /** A message in the queue is found by this hash of a key or unique id. */
-    default void indexed(long hash, long offset) {}
+    /** Messages joined the queue; their traits, one a message, or none; the hashes of their keys and unique ids. */
+    default void queued(QueueEntry entry, BatchTraits traits, List<BatchIndex.Entry> hashes) {}
 
     /** Queue entries below {@code logStart} are gone. */
     default void trimmed(long logStart) {}

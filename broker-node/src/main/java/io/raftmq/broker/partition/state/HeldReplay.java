@@ -67,10 +67,7 @@ final class HeldReplay {
                 !traits.isNone());
         state.head.queued(entry, taken.shareOfBytes());
         state.held.bodies().queued(taken.body(), taken.count(), entry.endOffset() - 1);
-        changes.queued(entry, traits);
-        for (BatchIndex.Entry found : taken.hashes()) {
-            changes.indexed(found.hash(), entry.baseOffset() + found.slot());
-        }
+        changes.queued(entry, traits, taken.hashes());
         return entry;
     }
 }

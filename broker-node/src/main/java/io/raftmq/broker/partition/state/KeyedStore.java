@@ -99,8 +99,7 @@ final class KeyedStore {
                         record.index().tags(),
                         !traits.isNone());
                 state.head.queued(entry, bytes);
-                changes.queued(entry, traits);
-                index(record, entry, changes);
+                changes.queued(entry, traits, hashes(record, entry));
                 bytes = 0; // the batch is there once, however many entries name it
             }
             slot = end + 1;
@@ -108,13 +107,15 @@ final class KeyedStore {
     }
 
     /** What the run's messages are found by. */
-    private static void index(StoreKeyed record, QueueEntry entry, Changes changes) {
+    private static List<BatchIndex.Entry> hashes(StoreKeyed record, QueueEntry entry) {
+        List<BatchIndex.Entry> hashes = new ArrayList<>();
         for (BatchIndex.Entry found : record.index().hashes()) {
             int place = found.slot() - entry.firstSlot();
             if (place >= 0 && place < entry.count()) {
-                changes.indexed(found.hash(), entry.baseOffset() + place);
+                hashes.add(new BatchIndex.Entry(place, found.hash()));
             }
         }
+        return hashes;
     }
 
     /** Keys are remembered in their table, and need not be beside the queue too. */

@@ -24,6 +24,7 @@ public final class PartitionHead {
     private long trimmedBytes;
     private long firstIndex;
     private long events;
+    private boolean packsKeys;
     private final HeldTotals held;
 
     /** The state of a partition in which nothing has happened. */
@@ -51,6 +52,7 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
+        packsKeys = from.left() > 0 && from.varint(1, 1) == 1;
         from.end();
     }
 
@@ -59,7 +61,7 @@ public final class PartitionHead {
     }
 
     byte[] encode() {
-        return new ByteSink(96)
+        ByteSink to = new ByteSink(96)
                 .u8(FORMAT)
                 .varint(endOffset)
                 .varint(logStart)
@@ -78,8 +80,9 @@ public final class PartitionHead {
                 .varint(held.half())
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
-                .varint(events)
-                .toArray();
+                .varint(events);
+        // Absent until set: below feature level 3 the bytes must equal those of older nodes.
+        return (packsKeys ? to.varint(1) : to).toArray();
     }
 
     PartitionHead copy() {
@@ -144,6 +147,15 @@ public final class PartitionHead {
     /** The number of one more event. */
     long countEvent() {
         return events++;
+    }
+
+    /** Whether the key index may have rows of {@link PackedKeys}. */
+    public boolean packsKeys() {
+        return packsKeys;
+    }
+
+    void packKeys() {
+        packsKeys = true;
     }
 
     /** The counts of what is held. */

@@ -208,6 +208,8 @@ public final class PartitionState {
             head.skipLeases(at.term(), r.count());
         } else if (record instanceof PartitionRecord.SkipNumbers r) {
             skipNumbers(r.count(), changes);
+        } else if (record instanceof PartitionRecord.PackKeys) {
+            head.packKeys();
         } else if (record instanceof DeleteGroup r) {
             delete(r, changes);
         } else if (record instanceof Trim r) {
@@ -282,10 +284,7 @@ public final class PartitionState {
                 record.index().tags(),
                 !record.traits().isNone());
         head.queued(entry, at.length());
-        changes.queued(entry, record.traits());
-        for (BatchIndex.Entry found : record.index().hashes()) {
-            changes.indexed(found.hash(), entry.baseOffset() + found.slot());
-        }
+        changes.queued(entry, record.traits(), record.index().hashes());
         return entry.baseOffset();
     }
 

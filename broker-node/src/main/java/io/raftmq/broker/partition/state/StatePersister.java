@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.client.wire.BatchIndex;
+import java.util.List;
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ClaimCodec;
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
@@ -38,11 +40,13 @@ import io.raftmq.store.StateWriter;
 /** Writes each change to the partition's key-value state, and each stored batch to the queue's tail in memory. */
 public final class StatePersister implements Changes {
     private final StateWriter out;
+    private final PartitionState state;
     private final QueueIndex queue;
     private final Checkpoints checkpoints;
     private final MemberChanges members;
 
-    public StatePersister(StateWriter out, QueueIndex queue, Checkpoints checkpoints) {
+    public StatePersister(StateWriter out, PartitionState state, QueueIndex queue, Checkpoints checkpoints) {
+        this.state = state;
         this.checkpoints = checkpoints;
         this.out = out;
         this.queue = queue;
@@ -54,18 +58,14 @@ public final class StatePersister implements Changes {
     }
 
     @Override
-    public void queued(QueueEntry entry, BatchTraits traits) {
+    public void queued(QueueEntry entry, BatchTraits traits, List<BatchIndex.Entry> hashes) {
         out.put(StateKeys.queue(entry.baseOffset()), StateValues.queueEntry(entry));
         if (entry.hasTraits()) {
             out.put(StateKeys.traits(entry.baseOffset()), traits.encode());
             queue.priorities().queued(entry, traits, out);
         }
         queue.stored(entry, traits);
-    }
-
-    @Override
-    public void indexed(long hash, long offset) {
-        KeyIndex.put(hash, offset, out);
+        KeyIndex.queued(entry, hashes, state, out);
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class StatePersister implements Changes {
 
     @Override
     public void trimmed(long logStart) {
-        KeyIndex.trim(logStart, out);
+        KeyIndex.trim(logStart, state, out);
         out.deleteRange(StateKeys.queue(0), StateKeys.queue(logStart));
         out.deleteRange(StateKeys.traits(0), StateKeys.traits(logStart));
         queue.priorities().trimmed(logStart, out);

@@ -58,6 +58,7 @@ public final class RecordSamples {
             new PartitionRecord.SkipLeases(77),
             new PartitionRecord.SkipNumbers(1L << 30),
             new PartitionRecord.ForgetAllProducers(),
+            new PartitionRecord.PackKeys(),
             new PartitionRecord.Fail(3, DeadReason.FAILED, "no stock", 5_000, RANGES),
             new PartitionRecord.Fail(3, DeadReason.TIMED_OUT, "", 0, RANGES),
             new HeldRecord.Release(HELD),
