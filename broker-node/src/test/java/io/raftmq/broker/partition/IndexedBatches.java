@@ -33,6 +33,21 @@ final class IndexedBatches {
 
     static MessageRecord message(List<String> keys, Map<String, String> properties, long dueMs) {
         return new MessageRecord(
-                0, 1_000, new byte[0], null, keys, null, null, properties, 0, null, dueMs, 0, 0, null, 0, MessageRecord.UNSET);
+                0,
+                1_000,
+                new byte[0],
+                null,
+                keys,
+                null,
+                null,
+                properties,
+                0,
+                null,
+                dueMs,
+                0,
+                0,
+                null,
+                0,
+                MessageRecord.UNSET);
     }
 }

@@ -1,15 +1,15 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.format.EntryReader;
-import io.raftmq.broker.partition.model.PartitionLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
 import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.state.KeyHits;
 import io.raftmq.client.wire.BatchHeader;
@@ -105,7 +105,11 @@ class PackedKeysTest {
         featureLevel = FeatureLevel.PACKED_KEYS - 1;
         while (p.machine.endOffset() < 2 * WINDOW + 5_000) {
             int count = 1 + random.nextInt(random.nextBoolean() ? 12 : 2_000);
-            send(count, slot -> random.nextInt(10) == 0 ? List.of("hot", "hot", "k" + random.nextInt(9_000)) : List.of("k" + random.nextInt(9_000)));
+            send(
+                    count,
+                    slot -> random.nextInt(10) == 0
+                            ? List.of("hot", "hot", "k" + random.nextInt(9_000))
+                            : List.of("k" + random.nextInt(9_000)));
             featureLevel = p.index < 5 ? featureLevel : FeatureLevel.PACKED_KEYS;
             if (random.nextInt(20) == 0) {
                 restart();
@@ -120,7 +124,8 @@ class PackedKeysTest {
             int page = key.equals("hot") ? 1_000 : 1 + random.nextInt(5);
             assertThat(find(key, from, to, page))
                     .as("%s in [%s, %s)", key, from, to)
-                    .isEqualTo(List.copyOf(sent.getOrDefault(key, new TreeSet<>()).subSet(from, to)));
+                    .isEqualTo(
+                            List.copyOf(sent.getOrDefault(key, new TreeSet<>()).subSet(from, to)));
         }
 
         TestState replica = new TestState();
@@ -199,7 +204,9 @@ class PackedKeysTest {
         CheckedBatch good = IndexedBatches.of(3, slot -> List.of("k"));
         ByteBuf bad = Unpooled.copiedBuffer(good.bytes());
         // The three entries become two: message 2, and then a distance of -1.
-        bad.writerIndex(BatchHeader.SIZE + Integer.BYTES + Long.BYTES).writeByte(2).writeLong(7);
+        bad.writerIndex(BatchHeader.SIZE + Integer.BYTES + Long.BYTES)
+                .writeByte(2)
+                .writeLong(7);
         bad.writeLong(-1).writeByte(0xff).writeByte(1).writeLong(8);
         bad.writerIndex(good.header().totalBytes());
         RecordBatchBuilder.stamp(bad, BatchHeader.NO_PRODUCER, 0, 0);

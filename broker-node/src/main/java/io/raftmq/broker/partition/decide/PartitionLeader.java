@@ -103,7 +103,8 @@ public final class PartitionLeader {
         opener = new GroupOpener(pipeline);
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
         transactions = applied.appliedTransactions();
-        produce = new ProduceDecider(pipeline, applied, halves, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
+        produce = new ProduceDecider(
+                pipeline, applied, halves, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
         MessagePlaces places = new MessagePlaces(reader, applied, queue);
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);

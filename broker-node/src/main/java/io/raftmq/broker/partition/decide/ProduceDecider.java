@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import java.util.function.BooleanSupplier;
-import io.raftmq.broker.partition.state.PackedKeys;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.ForgetProducers;
 import io.raftmq.broker.partition.model.CheckedBatch;
@@ -10,6 +8,7 @@ import io.raftmq.broker.partition.model.ProducerState.Stored;
 import io.raftmq.broker.partition.model.held.HeldTotals;
 import io.raftmq.broker.partition.model.timer.DeliveryTime;
 import io.raftmq.broker.partition.result.Produced;
+import io.raftmq.broker.partition.state.PackedKeys;
 import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.Producers;
@@ -18,6 +17,7 @@ import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -75,7 +75,8 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         for (BatchIndex.Entry entry : index.hashes()) {
             if (entry.slot() < slot) {
                 throw new BatchRefusedException(
-                        ErrorCode.MALFORMED, "the batch's index lists message " + entry.slot() + " after message " + slot);
+                        ErrorCode.MALFORMED,
+                        "the batch's index lists message " + entry.slot() + " after message " + slot);
             }
             slot = entry.slot();
         }

@@ -1,14 +1,14 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.client.wire.BatchIndex;
-import java.util.List;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.broadcast.MemberChanges;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.GroupChanges;
 import io.raftmq.broker.partition.model.transaction.TransactionChanges;
+import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
+import java.util.List;
 
 /** Is told what a record changed; what must be stored is stored through it, and nothing is unless overridden. */
 public interface Changes

@@ -12,7 +12,6 @@ import io.raftmq.broker.partition.model.held.HeldMessages;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.story.TimerEnd;
 import io.raftmq.broker.partition.state.PartitionState.At;
-import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
 
 /** What the records of held messages do. What was taken before is passed over, so each message is released once. */

@@ -1,12 +1,12 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.client.wire.BatchIndex;
-import java.util.BitSet;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**

@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.client.wire.BatchIndex;
-import java.util.List;
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ClaimCodec;
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
@@ -34,8 +32,10 @@ import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.story.TimerEnd;
 import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
+import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.store.StateWriter;
+import java.util.List;
 
 /** Writes each change to the partition's key-value state, and each stored batch to the queue's tail in memory. */
 public final class StatePersister implements Changes {
