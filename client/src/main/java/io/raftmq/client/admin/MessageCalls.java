@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Single messages: found, traced, delivered again; and those that are held until their time. Thread-safe. */
 final class MessageCalls {
-    private static final int SEARCHED_AT_ONCE = 8;
+    private static final int SEARCHED_AT_ONCE = 16;
 
     private final TopicCalls topics;
     private final LeaderCalls leaders;
@@ -58,10 +58,10 @@ final class MessageCalls {
                         query, new TopicPartition(query.topic(), number), topic.getUid(), leaders, patience))
                 .toList();
         return IntStream.range(0, searches.size()).boxed().flatMap(index -> {
-            if (index % SEARCHED_AT_ONCE == 0) {
-                searches.subList(index, Math.min(searches.size(), index + SEARCHED_AT_ONCE))
-                        .forEach(MessageSearch::prefetch);
-            }
+            // A sliding window: each partition that is reached starts one more search.
+            int to = Math.min(searches.size(), index + SEARCHED_AT_ONCE);
+            int from = index == 0 ? 0 : Math.min(to, index + SEARCHED_AT_ONCE - 1);
+            searches.subList(from, to).forEach(MessageSearch::prefetch);
             return StreamSupport.stream(
                     Spliterators.spliteratorUnknownSize(searches.get(index), Spliterator.ORDERED | Spliterator.NONNULL),
                     false);

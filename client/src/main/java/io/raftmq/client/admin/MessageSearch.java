@@ -79,7 +79,7 @@ final class MessageSearch implements Iterator<MessageView> {
     void prefetch() {
         if (usesIndex()) {
             prefetched = ask(true, 0)
-                    .thenCompose(first -> first.reply().header().getDone()
+                    .thenCompose(first -> first.held() && first.reply().header().getDone()
                                     && first.reply().header().getBatchesCount() == 0
                             ? ask(false, 0)
                             : CompletableFuture.completedFuture(first));
@@ -105,6 +105,7 @@ final class MessageSearch implements Iterator<MessageView> {
                 .setFromMs(millis(query.from()))
                 .setToMs(millis(query.to()))
                 .setHeld(amongHeld)
+                .setOrQueue(amongHeld)
                 .setFromOffset(fromOffset)
                 .setMaxMessages(PAGE);
         String key = query.key();
@@ -123,7 +124,7 @@ final class MessageSearch implements Iterator<MessageView> {
                         Duration.ZERO,
                         patience,
                         () -> true))
-                .thenApply(reply -> new Found(amongHeld, reply));
+                .thenApply(reply -> new Found(amongHeld && !reply.header().getQueueInstead(), reply));
     }
 
     private void turnFound() {

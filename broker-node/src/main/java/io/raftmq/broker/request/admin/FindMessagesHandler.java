@@ -50,16 +50,16 @@ final class FindMessagesHandler implements ApiHandler {
                 if (request.getHeld()) {
                     findHeld(call, request, leader);
                 } else {
-                    find(call, request, leader);
+                    find(call, request, request.getFromOffset(), leader);
                 }
             });
         }
     }
 
-    private static void find(Call call, FindMessagesRequest request, LeaderContext leader) {
+    private static void find(Call call, FindMessagesRequest request, long fromOffset, LeaderContext leader) {
         PartitionMachine machine = leader.machine();
         long hash = hash(request);
-        long from = Math.max(request.getFromOffset(), machine.messages().offsetForTime(request.getFromMs()));
+        long from = Math.max(fromOffset, machine.messages().offsetForTime(request.getFromMs()));
         long to = request.getToMs() == 0
                 ? machine.endOffset()
                 : machine.messages().offsetForTime(request.getToMs());
@@ -81,7 +81,11 @@ final class FindMessagesHandler implements ApiHandler {
             }
             meant.computeIfAbsent(entry.baseOffset(), base -> new BitSet()).set((int) (offset - entry.baseOffset()));
         }
-        answer(call, leader, meant, next, next >= to);
+        FindMessagesResponse.Builder header = FindMessagesResponse.newBuilder()
+                .setNextOffset(next)
+                .setDone(next >= to)
+                .setQueueInstead(request.getHeld());
+        answer(call, leader, meant, header);
     }
 
     private static long hash(FindMessagesRequest request) {
@@ -95,6 +99,10 @@ final class FindMessagesHandler implements ApiHandler {
         MessageStories stories = leader.machine().stories();
         List<Long> ids =
                 leader.machine().waiting().find(hash(request), request.getFromOffset(), request.getMaxMessages());
+        if (ids.isEmpty() && request.getOrQueue()) {
+            find(call, request, 0, leader);
+            return;
+        }
         FindMessagesResponse.Builder header =
                 FindMessagesResponse.newBuilder().setDone(ids.size() < request.getMaxMessages());
         List<QueueEntry> entries = new ArrayList<>();
@@ -125,12 +133,10 @@ final class FindMessagesHandler implements ApiHandler {
         return timeMs >= request.getFromMs() && (request.getToMs() == 0 || timeMs < request.getToMs());
     }
 
-    private static void answer(Call call, LeaderContext leader, TreeMap<Long, BitSet> meant, long next, boolean done) {
+    private static void answer(Call call, LeaderContext leader, TreeMap<Long, BitSet> meant, FindMessagesResponse.Builder header) {
         List<QueueEntry> entries = meant.keySet().stream()
                 .map(base -> leader.machine().messages().floor(base))
                 .toList();
-        FindMessagesResponse.Builder header =
-                FindMessagesResponse.newBuilder().setNextOffset(next).setDone(done);
         for (BatchRef ref : BatchRefs.of(entries)) {
             BitSet slots = meant.getOrDefault(ref.getBaseOffset(), new BitSet());
             header.addBatches(ref.toBuilder().addAllPassing(SlotRuns.of(slots, ref.getCount())));
