@@ -6,4 +6,9 @@ import java.util.concurrent.Executor;
 public interface Place extends Executor {
     /** Whether the calling thread, to which this place once gave a task, is still the right one. */
     boolean isHere();
+
+    /** Has a ring's events handled. At least one waits, and the ring is not scheduled again before they are. */
+    default void schedule(Backlog backlog) {
+        execute(backlog::handleAll);
+    }
 }

@@ -1,5 +1,6 @@
 package com.lmax.disruptor;
 
+import java.util.Iterator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class RingBuffer<E> {
     private final EventHandler<? super E> handler;
     private final ExceptionHandler<? super E> failures;
     private final ArrayDeque<E> waiting = new ArrayDeque<>();
+    private final Backlog backlog = new WaitingEvents();
     private long published;
     private long handled;
     private boolean scheduled;
@@ -69,7 +71,7 @@ public final class RingBuffer<E> {
     /** If there is no thread for it, the next who publishes tries again. */
     private void schedule() {
         try {
-            place.execute(this::work);
+            place.schedule(backlog);
         } catch (Throwable e) {
             synchronized (this) {
                 scheduled = false;
@@ -103,10 +105,51 @@ public final class RingBuffer<E> {
             }
             handle(batch, first);
         }
+        finishTurn(batch.size());
+    }
+
+    private void finishTurn(int count) {
         synchronized (this) {
-            handled += batch.size();
+            handled += count;
+            if (waiting.isEmpty()) {
+                scheduled = false;
+                notifyAll();
+                return;
+            }
         }
         schedule();
+    }
+
+    private final class WaitingEvents implements Backlog {
+        @Override
+        public List<?> peek(int limit) {
+            List<E> first = new ArrayList<>();
+            synchronized (RingBuffer.this) {
+                for (Iterator<E> events = waiting.iterator(); first.size() < limit && events.hasNext(); ) {
+                    first.add(events.next());
+                }
+            }
+            return first;
+        }
+
+        @Override
+        public void handleFirst(int count) {
+            List<E> batch = new ArrayList<>(count);
+            long first;
+            synchronized (RingBuffer.this) {
+                first = handled;
+                while (batch.size() < count) {
+                    batch.add(waiting.remove());
+                }
+            }
+            handle(batch, first);
+            finishTurn(count);
+        }
+
+        @Override
+        public void handleAll() {
+            work();
+        }
     }
 
     private void handle(List<E> batch, long first) {

@@ -116,6 +116,11 @@ public final class CommitLog implements AutoCloseable {
         return threads.appenders();
     }
 
+    /** A batch for appending to several groups at once. Its appends share a write only on one of the {@link #appenders}. */
+    public AppendBatch newBatch() {
+        return new AppendBatch(threads);
+    }
+
     /** The groups that have anything in the log: entries, or a position to continue from. */
     public Set<GroupId> groups() {
         Set<GroupId> present = new TreeSet<>();

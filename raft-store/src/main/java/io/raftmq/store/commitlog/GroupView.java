@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog;
 
+import org.jspecify.annotations.Nullable;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
@@ -17,6 +18,7 @@ import io.raftmq.store.commitlog.write.AppendRequest;
 import io.raftmq.store.commitlog.write.MarkerRequest;
 import io.raftmq.store.commitlog.write.SegmentAppender;
 import io.raftmq.store.commitlog.write.Submitter;
+import io.raftmq.store.commitlog.write.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +104,20 @@ public final class GroupView implements GroupLog {
         if (!piece.isEmpty()) {
             writer.run(new AppendRequest(index, piece, sync, urgency));
         }
+    }
+
+    /** The one request that {@link #appendEssential} would make, or null if it would make several or none. */
+    @Nullable
+    Request singleRequest(List<LogRecord> records, boolean sync) {
+        checkWritable();
+        checkRecords(records);
+        long bytes = 0;
+        for (LogRecord record : records) {
+            bytes += RecordHeader.size(record.payload().remaining());
+        }
+        return records.isEmpty() || bytes > maxRequest || records.size() > SegmentAppender.MAX_RUNS
+                ? null
+                : new AppendRequest(index, records, sync, Urgency.ESSENTIAL);
     }
 
     private void checkRecords(List<LogRecord> records) {

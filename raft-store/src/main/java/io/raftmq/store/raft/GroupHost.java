@@ -73,6 +73,8 @@ public final class GroupHost implements AutoCloseable {
             Directories.createDurably(options.directory().resolve("incoming"));
             CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
             opened.add(commitLog);
+            SharedAppender appender = SharedAppender.start(commitLog);
+            opened.add(appender);
             StateStore state = StateStore.open(stateOptions(options), faults, commitLog::sync);
             opened.add(state);
             state.erasing().forEach(id -> erase(id, commitLog, state));
@@ -85,6 +87,7 @@ public final class GroupHost implements AutoCloseable {
             return new GroupHost(new HostResources(
                     options,
                     commitLog,
+                    appender,
                     state,
                     transport,
                     repairs,
@@ -281,6 +284,7 @@ public final class GroupHost implements AutoCloseable {
         try {
             resources.state().close();
         } finally {
+            resources.appender().close();
             resources.commitLog().close();
         }
     }

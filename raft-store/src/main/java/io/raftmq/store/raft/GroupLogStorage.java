@@ -1,5 +1,8 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.commitlog.AppendBatch;
+import java.util.function.Consumer;
+import io.raftmq.store.commitlog.GroupView;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -7,7 +10,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftmq.store.EntryGoneException;
-import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.api.LogRecord;
 import java.nio.ByteBuffer;
@@ -25,7 +27,7 @@ final class GroupLogStorage implements LogStorage {
     private static final long FULL_DISK_RETRY_MILLIS = 200;
 
     private final GroupContext group;
-    private final GroupLog log;
+    private final GroupView log;
     private final RepairingReads reads;
     private final ConfigurationHistory configurations;
     private final RecentEntries recent = new RecentEntries();
@@ -33,7 +35,10 @@ final class GroupLogStorage implements LogStorage {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean waitsForRoom;
 
-    GroupLogStorage(GroupContext group, GroupLog log, RepairingReads reads, ConfigurationHistory configurations) {
+    /** Why a shared write failed. Its entries may be in the log without an fsync, so no later append may succeed. */
+    private volatile @Nullable RuntimeException sharedWriteFailure;
+
+    GroupLogStorage(GroupContext group, GroupView log, RepairingReads reads, ConfigurationHistory configurations) {
         this.reads = reads;
         this.group = group;
         this.log = log;
@@ -131,6 +136,10 @@ final class GroupLogStorage implements LogStorage {
             return 0;
         }
         try {
+            RuntimeException failure = sharedWriteFailure;
+            if (failure != null) {
+                throw failure;
+            }
             // Also with flush=async: replicas are erased on the strength of a committed configuration.
             boolean sync = noteConfigurations(entries) || group.syncBeforeAck();
             // Before they are in the log, which is asked first: whoever is told that they are finds them here.
@@ -145,6 +154,30 @@ final class GroupLogStorage implements LogStorage {
         } catch (RuntimeException e) {
             group.fail("entries could not be appended to the log", e);
             return 0;
+        }
+    }
+
+    /**
+     * Adds the entries of data that JRaft is about to append to a write of several groups. {@link #appendEntries} then finds
+     * them in the log, and does not wait.
+     *
+     * @param refused run, now or during the write, if {@link #appendEntries} is left to write them or to report the failure
+     */
+    void addTo(AppendBatch batch, List<LogEntry> entries, Runnable refused) {
+        Consumer<RuntimeException> failed = e -> {
+            if (!(e instanceof LogFullException)) {
+                sharedWriteFailure = e;
+            }
+            refused.run();
+        };
+        try {
+            entries.forEach(recent::appending);
+            if (sharedWriteFailure != null
+                    || !batch.add(log, recordsAfter(log.lastIndex(), entries), group.syncBeforeAck(), failed)) {
+                refused.run();
+            }
+        } catch (RuntimeException e) {
+            failed.accept(e);
         }
     }
 
@@ -209,7 +242,7 @@ final class GroupLogStorage implements LogStorage {
     private void append(List<LogEntry> entries, boolean sync) throws InterruptedException {
         while (true) {
             try {
-                // A long list is appended in pieces: those before the disk filled up are in.
+                // Some may be in the log already: from a shared write, or as pieces written before the disk filled up.
                 log.appendEssential(recordsAfter(log.lastIndex(), entries), sync);
                 waitsForRoom = false;
                 return;

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 record HostResources(
         RaftStoreOptions options,
         CommitLog commitLog,
+        SharedAppender appender,
         StateStore state,
         RaftTransport transport,
         EntryRepairs repairs,

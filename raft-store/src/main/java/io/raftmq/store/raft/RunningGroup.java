@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.commitlog.GroupView;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -20,7 +21,6 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.check.CheckedReplica;
-import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;
@@ -43,7 +43,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final GroupOptions options;
     private final GroupListener listener;
     private final RocksGroupState state;
-    private final GroupLog log;
+    private final GroupView log;
     private final RepairingReads reads;
     private final GroupLogStorage storage;
     private final GroupSnapshots snapshots;
@@ -80,7 +80,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.listener = listener;
         this.onStop = onStop;
         this.state = host.state().group(options.id());
-        this.log = host.commitLog().group(options.id());
+        this.log = host.commitLog().view(options.id());
         this.whereabouts = new StepExecutor(options.loop(), host.pool());
         EventExecutor home = options.loop();
         this.steps = home == null
@@ -159,7 +159,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         reads.start();
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
-            new Rings(steps, Rings.on(host.commitLog().appenders()), Rings.on(host.pool()))
+            new Rings(steps, LogPlace.of(host, storage, options.loop()), Rings.on(host.pool()))
                     .during(() -> life.begin(this::started));
         } catch (RuntimeException | LinkageError e) {
             fail("Raft could not start", e);

@@ -31,6 +31,7 @@ public final class JraftHooks {
 
     /** The classes that look private fields of JRaft up in their static initializers. */
     static final List<String> FIELD_USERS = List.of(
+            "io.raftmq.store.raft.LogPlace",
             "io.raftmq.store.raft.ReplicaLogManager",
             "io.raftmq.store.transport.ElectionTimers",
             "io.raftmq.store.transport.JraftPatches",

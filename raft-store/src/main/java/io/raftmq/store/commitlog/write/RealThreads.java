@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.write;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -40,11 +41,20 @@ final class RealThreads implements LogThreads {
 
     @Override
     public void run(Request request) {
+        startedWriter().run(request);
+    }
+
+    @Override
+    public void runAll(List<Request> requests) {
+        startedWriter().runAll(requests);
+    }
+
+    private WriteCombiner startedWriter() {
         WriteCombiner thread = writer;
         if (thread == null) {
             throw new IllegalStateException("the log is not open");
         }
-        thread.run(request);
+        return thread;
     }
 
     @Override

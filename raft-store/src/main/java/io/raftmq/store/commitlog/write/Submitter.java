@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog.write;
 
+import java.util.List;
+
 /** Hands a request to the writer. */
 @FunctionalInterface
 public interface Submitter {
@@ -9,4 +11,15 @@ public interface Submitter {
      * @throws IllegalStateException if the log is closed or has failed
      */
     void run(Request request);
+
+    /** Carries out the requests, together if possible. {@link Request#await} then returns or throws each one's outcome. */
+    default void runAll(List<Request> requests) {
+        for (Request request : requests) {
+            try {
+                run(request);
+            } catch (RuntimeException e) {
+                request.fail(e);
+            }
+        }
+    }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * one write and one sync for all of them. A thread of the pen's own writes for callers who must not, and does what is due when
  * nobody writes.
  *
- * <p>Each caller waits for its request, so the queue is never longer than there are callers.
+ * <p>Each caller waits for its request, so the queue holds at most one request per caller, or per group of a batch.
  */
 final class WriteCombiner implements Submitter, AutoCloseable {
     private static final long SYNC_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -64,6 +64,17 @@ final class WriteCombiner implements Submitter, AutoCloseable {
             call();
         }
         request.await();
+    }
+
+    @Override
+    public void runAll(List<Request> requests) {
+        if (closed || !(Thread.currentThread() instanceof Appender)) {
+            Submitter.super.runAll(requests);
+            return;
+        }
+        requests.forEach(request -> queue.add(new Waiting(request, true)));
+        // In the queue's order, because only the caller of its first request is woken to write next.
+        requests.forEach(this::writeOrWait);
     }
 
     private void call() {
