@@ -1,8 +1,8 @@
 package com.lmax.disruptor;
 
-import java.util.Iterator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**

@@ -3,6 +3,8 @@ package io.raftmq.broker.runtime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.EventLoops;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,6 +16,7 @@ public final class PartitionLoops implements AutoCloseable {
     private static final long STOP_SECONDS = 5;
 
     private final EventLoops loops;
+    private final Map<EventExecutor, ProposalRounds> rounds = new ConcurrentHashMap<>();
     /** Takes one task of each partition at most, which does nothing else meanwhile. */
     private final ThreadPoolExecutor waiting = few("partition-waits");
     /** Apart from these: a node whose disk is full must be able to hand its partitions over. */
@@ -46,6 +49,11 @@ public final class PartitionLoops implements AutoCloseable {
     /** The loop for the next partition, taken in turn. */
     EventExecutor next() {
         return loops.next();
+    }
+
+    /** What the partitions of {@code loop} share. */
+    ProposalRounds roundsOf(EventExecutor loop) {
+        return rounds.computeIfAbsent(loop, ProposalRounds::new);
     }
 
     /** For what a loop must not do itself, since it may take long. */

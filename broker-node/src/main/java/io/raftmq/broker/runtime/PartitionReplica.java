@@ -2,7 +2,6 @@ package io.raftmq.broker.runtime;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.Corruption;
@@ -131,7 +130,7 @@ final class PartitionReplica {
             for (CommittedEntry entry : entries) {
                 machine.replay(entry.index(), entry.term(), entry.payload(), batch);
                 if (entry.proposal() instanceof ProposalPump.InFlight own) {
-                    own.pump().cameBack();
+                    own.cameBack();
                 }
             }
             machine.answerSettled();
@@ -191,7 +190,12 @@ final class PartitionReplica {
         resuming = 0;
         long votersTime = services.votersTimeMs().applyAsLong(in.membership().voters(), machine.groupTimeMs());
         GroupClock clock = new GroupClock(Math.max(votersTime, machine.groupTimeMs()), services.monotonicNanos());
-        ProposalPump pump = new ProposalPump(machine.startLeading(term), in, this::proposalFailed);
+        ProposalPump pump = new ProposalPump(
+                machine.startLeading(term),
+                in,
+                this::proposalFailed,
+                services.loops().roundsOf(loop),
+                mailbox::submit);
         lastPump = pump;
         leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);
         notLeader.nobodyLeads();
@@ -219,11 +223,12 @@ final class PartitionReplica {
     }
 
     /** Called on any thread. */
-    private void proposalFailed(ProposalPump pump, ProposedEntry entry, boolean certain) {
+    private void proposalFailed(ProposalPump.InFlight proposal, boolean certain) {
+        ProposalPump pump = proposal.pump();
         mailbox.submit(() -> {
-            pump.cameBack();
+            proposal.cameBack();
             if (leading != null && leading.pump() == pump) {
-                pump.leader().failed(entry, certain);
+                pump.leader().failed(proposal.entry(), certain);
                 machine.tellSettled();
             }
             guarded("continue as leader", this::resumeIfAllCameBack);

@@ -4,29 +4,38 @@ import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.RaftGroup;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes what a leader has decided, for one term. While few entries are in flight the next goes at once, so a lone
- * sender never lingers; beyond that, decisions join the open entry until one comes back, so that many small senders share
- * entries. Owned by the partition's loop.
+ * Proposes what a leader has decided, for one term. Decisions join the open entry while too many entries are in flight, or
+ * while a small one waits for its {@linkplain ProposalRounds round}. A lone sender never waits. Owned by the partition's loop.
  */
-final class ProposalPump {
+final class ProposalPump implements ProposalRounds.Member {
     static final int MAX_IN_FLIGHT = 4;
+
+    /** An entry of this size gains little from waiting for more. */
+    static final int LARGE_BYTES = 32 << 10;
 
     private final PartitionLeader leader;
     private final RaftGroup group;
     private final FailureSink failures;
+    private final ProposalRounds rounds;
+    private final Executor mailbox;
     private int inFlight;
 
     /** Takes failed proposals, on any thread. */
     interface FailureSink {
-        void failed(ProposalPump pump, ProposedEntry entry, boolean certain);
+        void failed(InFlight proposal, boolean certain);
     }
 
-    ProposalPump(PartitionLeader leader, RaftGroup group, FailureSink failures) {
+    ProposalPump(
+            PartitionLeader leader, RaftGroup group, FailureSink failures, ProposalRounds rounds, Executor mailbox) {
         this.leader = leader;
         this.group = group;
         this.failures = failures;
+        this.rounds = rounds;
+        this.mailbox = mailbox;
     }
 
     PartitionLeader leader() {
@@ -36,12 +45,34 @@ final class ProposalPump {
     /** Proposes as much as may be in flight. */
     void pump() {
         while (inFlight < MAX_IN_FLIGHT) {
-            ProposedEntry entry = leader.pollEntry();
-            if (entry == null) {
+            ProposedEntry next = leader.peekEntry();
+            if (next == null || (next.isOpen() && isSmall(next) && !rounds.admits(this, next.records()))) {
                 return;
             }
+            proposeNext();
+        }
+    }
+
+    private static boolean isSmall(ProposedEntry entry) {
+        return entry.size() < LARGE_BYTES;
+    }
+
+    @Override
+    public void release() {
+        mailbox.execute(() -> {
+            if (inFlight < MAX_IN_FLIGHT) {
+                proposeNext();
+            }
+        });
+    }
+
+    /** There is no entry once the leadership has ended. */
+    private void proposeNext() {
+        ProposedEntry entry = leader.pollEntry();
+        if (entry != null) {
             inFlight++;
-            group.propose(entry.payload(), leader.term(), new InFlight(this, entry));
+            ProposalRounds.Round round = isSmall(entry) ? rounds.proposed(entry.records()) : null;
+            group.propose(entry.payload(), leader.term(), new InFlight(this, entry, round));
         }
     }
 
@@ -50,16 +81,19 @@ final class ProposalPump {
         return inFlight > 0;
     }
 
-    /** One of its entries came back, committed or failed. */
-    void cameBack() {
-        inFlight--;
-    }
-
     /** An entry on its way through Raft. */
-    record InFlight(ProposalPump pump, ProposedEntry entry) implements Proposal {
+    record InFlight(ProposalPump pump, ProposedEntry entry, ProposalRounds.@Nullable Round round) implements Proposal {
+        /** The entry was committed, or has failed. */
+        void cameBack() {
+            pump.inFlight--;
+            if (round != null) {
+                round.cameBack(entry.records());
+            }
+        }
+
         @Override
         public void failed(boolean certain, String why) {
-            pump.failures.failed(pump, entry, certain);
+            pump.failures.failed(this, certain);
         }
     }
 }

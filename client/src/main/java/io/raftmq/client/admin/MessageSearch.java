@@ -79,7 +79,8 @@ final class MessageSearch implements Iterator<MessageView> {
     void prefetch() {
         if (usesIndex()) {
             prefetched = ask(true, 0)
-                    .thenCompose(first -> first.held() && first.reply().header().getDone()
+                    .thenCompose(first -> first.held()
+                                    && first.reply().header().getDone()
                                     && first.reply().header().getBatchesCount() == 0
                             ? ask(false, 0)
                             : CompletableFuture.completedFuture(first));

@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog;
 
-import org.jspecify.annotations.Nullable;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
@@ -16,12 +15,13 @@ import io.raftmq.store.commitlog.segment.SegmentHeader;
 import io.raftmq.store.commitlog.segment.Urgency;
 import io.raftmq.store.commitlog.write.AppendRequest;
 import io.raftmq.store.commitlog.write.MarkerRequest;
+import io.raftmq.store.commitlog.write.Request;
 import io.raftmq.store.commitlog.write.SegmentAppender;
 import io.raftmq.store.commitlog.write.Submitter;
-import io.raftmq.store.commitlog.write.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A group's {@link GroupLog}: checks what is asked for, and hands it to the writer. */
 public final class GroupView implements GroupLog {

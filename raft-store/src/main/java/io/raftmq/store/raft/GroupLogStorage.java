@@ -1,8 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.commitlog.AppendBatch;
-import java.util.function.Consumer;
-import io.raftmq.store.commitlog.GroupView;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -10,6 +7,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftmq.store.EntryGoneException;
+import io.raftmq.store.commitlog.AppendBatch;
+import io.raftmq.store.commitlog.GroupView;
 import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.api.LogRecord;
 import java.nio.ByteBuffer;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import org.jspecify.annotations.Nullable;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager.StableClosure;
@@ -15,6 +14,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where the events of a group's log ring run. Small appends of data go to the {@link SharedAppender}, which writes their

@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.commitlog.GroupView;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -21,6 +20,7 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.check.CheckedReplica;
+import io.raftmq.store.commitlog.GroupView;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;

@@ -1,12 +1,12 @@
 package io.raftmq.store.raft;
 
-import java.util.concurrent.TimeUnit;
 import io.raftmq.store.commitlog.AppendBatch;
 import io.raftmq.store.commitlog.CommitLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -81,7 +81,8 @@ class LogPlaceTest {
             loop.runNow();
             assertThat(groups).allMatch(group -> group.results.isEmpty());
         }
-        Await.until("all are stored", () -> groups.stream().allMatch(group -> group.results.equals(List.of("stored 1"))));
+        Await.until(
+                "all are stored", () -> groups.stream().allMatch(group -> group.results.equals(List.of("stored 1"))));
         assertThat(log.usage().syncs() - before).isBetween(1L, 2L);
         assertThat(ownThread).isEmpty();
     }

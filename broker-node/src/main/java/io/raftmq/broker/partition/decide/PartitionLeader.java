@@ -131,6 +131,11 @@ public final class PartitionLeader {
         return pipeline.term();
     }
 
+    /** The entry that {@link #pollEntry()} would return, or null. Decisions may still join it. */
+    public @Nullable ProposedEntry peekEntry() {
+        return pipeline.peek();
+    }
+
     /** The next entry to propose, or null. Closes the open one; call it once a round has been decided. */
     public @Nullable ProposedEntry pollEntry() {
         return pipeline.poll();

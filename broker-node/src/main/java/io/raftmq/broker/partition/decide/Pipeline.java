@@ -250,6 +250,12 @@ public final class Pipeline {
         return open == null && closed.isEmpty() && inFlight.isEmpty();
     }
 
+    /** The entry that {@link #poll} would hand out, or null. It stays open. */
+    @Nullable
+    ProposedEntry peek() {
+        return closed.isEmpty() ? open : closed.peek();
+    }
+
     /** Hands out the next entry to be proposed, or null. */
     @Nullable
     ProposedEntry poll() {

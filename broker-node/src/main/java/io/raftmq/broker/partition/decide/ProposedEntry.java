@@ -22,6 +22,7 @@ public final class ProposedEntry {
     private long endOffset;
     private long endHeldId;
     private int size;
+    private int records;
     private boolean told;
 
     ProposedEntry(Pipeline owner, long ordinal, EntryBuilder builder) {
@@ -96,8 +97,18 @@ public final class ProposedEntry {
         return endHeldId;
     }
 
+    /** The number of its records so far, which is about the number of requests that it serves. */
+    public int records() {
+        return builder == null ? records : builder.records();
+    }
+
+    /** Whether decisions may still join it. */
+    public boolean isOpen() {
+        return builder != null;
+    }
+
     /** Bytes so far. */
-    int size() {
+    public int size() {
         return builder == null ? size : builder.size();
     }
 
@@ -109,6 +120,7 @@ public final class ProposedEntry {
     void close() {
         EntryBuilder open = builder();
         size = open.size();
+        records = open.records();
         payload = open.build();
         builder = null;
     }

@@ -24,6 +24,10 @@ public final class EntryBuilder {
         return groupTimeMs;
     }
 
+    public int records() {
+        return records;
+    }
+
     public int size() {
         return entry.size();
     }

@@ -133,7 +133,8 @@ final class FindMessagesHandler implements ApiHandler {
         return timeMs >= request.getFromMs() && (request.getToMs() == 0 || timeMs < request.getToMs());
     }
 
-    private static void answer(Call call, LeaderContext leader, TreeMap<Long, BitSet> meant, FindMessagesResponse.Builder header) {
+    private static void answer(
+            Call call, LeaderContext leader, TreeMap<Long, BitSet> meant, FindMessagesResponse.Builder header) {
         List<QueueEntry> entries = meant.keySet().stream()
                 .map(base -> leader.machine().messages().floor(base))
                 .toList();
