@@ -7,6 +7,10 @@
 {{- if and (lt $replicas $running) (ne (int .Values.confirmScaleIn) $replicas) }}
 {{- fail (printf "%s has %d nodes and replicas is %d. Drain each node above %d with 'raftmq node drain N', then set confirmScaleIn=%d" $name $running $replicas $replicas $replicas) }}
 {{- end }}
+{{- /* A confirmation that stays in the values would confirm the next scale-in too, before its nodes are drained. */}}
+{{- if and .Values.confirmScaleIn (lt (int .Values.confirmScaleIn) $replicas) }}
+{{- fail (printf "confirmScaleIn is %d, but replicas is %d. Set confirmScaleIn=0 when you add nodes" (int .Values.confirmScaleIn) $replicas) }}
+{{- end }}
 {{- $secrets := include "raftmq.nodeSecrets" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet

@@ -67,6 +67,7 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
@@ -164,13 +166,16 @@ final class NodeAssembly {
             throws IdentityException, IOException {
         ClosingOrder opened = closing.add(new ClosingOrder());
         AtomicReference<MetadataImage> latest = new AtomicReference<>(MetadataImage.EMPTY);
+        CompletableFuture<PeerAddress> nameConfirmed = new CompletableFuture<>();
         RaftStore store = opened.add(RaftStore.open(
                 Startup.storeOptions(
                         config,
                         directory.openStore(),
                         directory.identity(),
                         self,
-                        peer -> NodeMove.locate(peer, config, self, Objects.requireNonNull(latest.get()))),
+                        new PeerLocations(
+                                peer -> NodeMove.locate(peer, config, self, Objects.requireNonNull(latest.get())),
+                                nameConfirmed)),
                 network.loops(),
                 faults));
         // Closed after the metadata service, whose listeners use it.
@@ -200,6 +205,7 @@ final class NodeAssembly {
             return openStorage(network, faults, name);
         }
         meta.onChange(latest::set);
+        nameConfirmed.complete(self);
         Logger changes = LoggerFactory.getLogger(ChangeLog.class);
         meta.onChange(new ChangeLog(meta.image(), change -> changes.info("node {}: {}", config.nodeId(), change)));
         MetadataForwarder metaForwarder = new MetadataForwarder(

@@ -18,7 +18,6 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.transport.TransportOptions;
-import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.NodeTls;
 import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Says in the other modules' words what the configuration and the identity say. */
@@ -62,11 +60,7 @@ final class Startup {
     }
 
     static RaftStoreOptions storeOptions(
-            BrokerConfig config,
-            Path directory,
-            Identity identity,
-            PeerAddress self,
-            UnaryOperator<NodeAddress> locations)
+            BrokerConfig config, Path directory, Identity identity, PeerAddress self, PeerLocations locations)
             throws IOException {
         RaftStoreOptions options = RaftStoreOptions.of(directory, identity.clusterId(), self);
         BrokerConfig.Storage storage = config.storage();
@@ -80,7 +74,7 @@ final class Startup {
                 .withBindTo(new InetSocketAddress(config.listenHost(), config.raftPort()))
                 .withCopyBytesPerSecond(config.limits().copyBytesPerSecond());
         transport = transport.withConnections(
-                transport.connections().withTls(tls(config.raftTls())).withLocations(new PeerLocations(locations)));
+                transport.connections().withTls(tls(config.raftTls())).withLocations(locations));
         return options.withCommitLog(log).withTransport(transport);
     }
 

@@ -17,6 +17,7 @@ import io.raftmq.meta.model.Endpoint;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.StoppedStore;
+import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -48,7 +49,8 @@ final class StoppedNode implements Coordinator.Network, AutoCloseable {
             Identity identity = directory.identity();
             PeerAddress self = new PeerAddress(config.advertisedHost(), config.raftPort(), identity.incarnation());
             StoppedStore store = closing.add(StoppedStore.open(
-                    Startup.storeOptions(config, directory.openStore(), identity, self, UnaryOperator.identity()),
+                    Startup.storeOptions(
+                            config, directory.openStore(), identity, self, new PeerLocations(UnaryOperator.identity())),
                     faults));
             survivor = new LocalSurvivor(directory, files, store, beforeWrite);
             network = new NodeAssembly(config, new LiveSettings(config), directory, closing).openNetwork();

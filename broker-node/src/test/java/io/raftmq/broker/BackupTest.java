@@ -271,7 +271,7 @@ class BackupTest {
                 .matcher(source.run("backup create --json " + dir).ok());
         assertThat(written.find()).isTrue();
         assertThat(Long.parseLong(written.group(1))).isLessThan(100_000);
-        assertThat(source.run("backup prune --keep 1 --yes " + dir).ok()).contains("deleted 1 backups");
+        assertThat(source.run("backup prune --keep 1 --yes " + dir).ok()).contains("deleted 1 backup and");
 
         source.run("restore " + dir + " --topic big --yes").refused("topic big exists");
         source.admin().deleteTopic("big");

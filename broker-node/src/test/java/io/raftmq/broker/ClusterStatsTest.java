@@ -10,6 +10,7 @@ import io.raftmq.broker.stats.PartitionStats;
 import io.raftmq.broker.stats.TopicStats;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.OffsetReset;
 import io.raftmq.client.Producer;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
@@ -27,6 +28,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -156,6 +158,21 @@ class ClusterStatsTest {
                         .failed())
                 .isTrue();
         assertThat(metric("raftmq_request_errors_total{api=\"DESCRIBE_GROUP\"")).isPositive();
+
+        try (PullConsumer puller = client.pullConsumer(PullConsumerOptions.builder()
+                .group("copier")
+                .offsetReset(OffsetReset.EARLIEST)
+                .build())) {
+            TopicPartition first = new TopicPartition("audit", 0);
+            puller.assign(List.of(first));
+            Nodes.await("a message", () -> !puller.poll(Duration.ofSeconds(1)).isEmpty());
+            await(1, ClusterStats::isComplete);
+            assertThat(series()).noneMatch(line -> line.contains("copier"));
+            puller.commit(Map.of(first, 1L));
+        }
+        Nodes.await(
+                "a pull consumer's delivery from before its first commit is counted",
+                () -> metric("raftmq_consumer_messages_out_total{group=\"copier\"") == 1);
 
         client.admin().deleteTopic("audit");
         Nodes.await("its series are gone", () -> series().noneMatch(line -> line.contains("\"audit\"")));

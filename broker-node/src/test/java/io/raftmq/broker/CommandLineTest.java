@@ -150,6 +150,18 @@ class CommandLineTest {
     }
 
     @Test
+    void theLagOfAGroupThatStoppedEarlyIsTheSameEverywhere() {
+        cli(0, "topic create halves --partitions 2");
+        cli(0, "produce halves a b --partition 0");
+        cli(0, "produce halves c d e --partition 1");
+        cli(0, "consume halves -g early -n 1");
+        assertThat(cli(0, "group describe early")).contains("lag 4");
+        assertThat(cli(0, "group list -l")).containsPattern("early +QUEUE_BOUND +0 +4 ");
+        assertThat(cli(0, "topic describe halves -l")).containsPattern("early +4 +0");
+        assertThat(cli(0, "consume halves -g early -n 4")).isEqualTo("b\nc\nd\ne\n");
+    }
+
+    @Test
     void clientsAreListed() {
         // A connection that has not finished its handshake is listed too, without a name.
         assertThat(client.admin().listClients(1))

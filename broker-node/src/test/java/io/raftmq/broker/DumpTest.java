@@ -323,6 +323,7 @@ class DumpTest {
         assertThat(dump(stopped, "--from-offset", "5", "--to-offset", "4").status())
                 .isEqualTo(2);
         assertThat(dump(stopped, "--since", "soon").status()).isEqualTo(2);
+        assertThat(dump(stopped, "--topic-uid", "987654").status()).isEqualTo(1);
         assertThat(dump(stopped, "--topic", "odrers").err()).contains("no selected partition of a topic named odrers");
     }
 

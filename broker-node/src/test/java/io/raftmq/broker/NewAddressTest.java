@@ -12,6 +12,8 @@ import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,20 +38,29 @@ class NewAddressTest {
             int raft = Nodes.freePort();
             int client = Nodes.freePort();
             String initial = "1@localhost:" + raft + ":" + client;
-            cluster.restartWith(
-                    1,
-                    Map.of(
-                            "advertised.host",
-                            "localhost",
-                            "raft.port",
-                            "" + raft,
-                            "client.port",
-                            "" + client,
-                            "cluster.initial",
-                            initial,
-                            "feature.level",
-                            "0"));
-            cluster.produce(uid, 1);
+            int oldPort = cluster.node(1).view().config().raftPort();
+            cluster.stop(1);
+            try (ServerSocketChannel old =
+                    ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", oldPort))) {
+                cluster.restartWith(
+                        1,
+                        Map.of(
+                                "advertised.host",
+                                "localhost",
+                                "raft.port",
+                                "" + raft,
+                                "client.port",
+                                "" + client,
+                                "cluster.initial",
+                                initial,
+                                "feature.level",
+                                "0"));
+                cluster.produce(uid, 1);
+                old.configureBlocking(false);
+                assertThat(old.accept())
+                        .as("a connection to the node's former Raft port")
+                        .isNull();
+            }
             assertThat(cluster.fetchAll(uid)).isEqualTo(TestCluster.bodies(2));
 
             RegisterNodeRequest joining = RegisterNodeRequest.newBuilder()

@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -252,6 +254,66 @@ class RestApiTest {
     }
 
     @Test
+    void anUnknownTopicIsRefusedAndLeavesTheSubscriptionAlone() throws Exception {
+        topic("spelled", 1);
+        ok("POST /groups/careful/receive", "{'topic': 'spelled', 'wait': '0s'}");
+        String receive = "POST /groups/careful/receive";
+        refused(404, "no topic speled", receive, "{'topic': 'speled', 'wait': '0s'}");
+        refused(404, "no topic speled", receive, "{'subscriptions': {'spelled': '*', 'speled': '*'}, 'wait': '0s'}");
+        refused(404, "no consumer group carefull", receive, "{'topic': '%DLQ%carefull', 'wait': '0s'}");
+        ok("POST /groups/undertaker/receive", "{'topic': '%DLQ%careful', 'wait': '0s'}");
+        SoftAssertions.assertSoftly(softly -> Stream.of(
+                        "GET /groups/careful?topic=speled|",
+                        "GET /groups/careful/claim?topic=speled&key=k|",
+                        "DELETE /groups/careful/claim?topic=speled&key=k|",
+                        "GET /groups/careful/dead-letters?topic=speled|",
+                        "DELETE /groups/careful/dead-letters?topic=speled|",
+                        "GET /groups/carefull/dead-letters|",
+                        "POST /groups/careful/dead-letters/resend|{'topic': 'speled'}",
+                        "POST /groups/careful/skip|{'topic': 'speled'}",
+                        "POST /groups/careful/reset-offset|{'topic': 'speled', 'to': '0', 'partition': 0}",
+                        "GET /topics/speled/messages|",
+                        "GET /topics/speled/partitions/0/messages/0|",
+                        "GET /topics/speled/audit|",
+                        "GET /topics/speled/timers|",
+                        "GET /topics/speled/transactions|")
+                .map(each -> each.split("\\|", -1))
+                .forEach(each -> softly.assertThatCode(() -> refused(404, "UNKNOWN_", each[0], each[1]))
+                        .doesNotThrowAnyException()));
+        assertThat(cluster.admin().describeGroup("careful").orElseThrow().subscriptions())
+                .containsOnlyKeys("spelled");
+        assertThat(cluster.admin().listTopics()).doesNotContain("speled");
+    }
+
+    @Test
+    void everyViewShowsTheSameLag() throws Exception {
+        topic("before", 2);
+        topic("after", 1);
+        ok("POST /groups/mover/receive", "{'topic': 'after', 'wait': '0s'}");
+        ok(
+                "POST /topics/before/messages/batch",
+                "{'messages': [{'body': '1', 'partition': 0}, {'body': '2', 'partition': 0}, {'body': '3', 'partition': 1}]}");
+        ok(
+                "POST /groups/mover/ack",
+                "{'receipts': ['" + receive("mover", "before").text("/messages/0/receipt") + "']}");
+        ok("PATCH /topics/before", "{'partitions': 3}");
+        ok("POST /topics/before/messages", "{'body': 'in a partition that the group has not started', 'partition': 2}");
+        Nodes.await("the lag", () -> lag("mover/lag").path("lag").intValue() == 3);
+        assertThat(ok("GET /groups/mover").text("/lag")).isEqualTo("3");
+        assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("3");
+
+        Nodes.await(
+                "the first subscription again, after STALE_SUBSCRIPTION",
+                () -> api.call("boss", "POST /groups/mover/receive", "{'topic': 'after', 'wait': '0s'}")
+                                .status()
+                        == 200);
+        Nodes.await(
+                "no lag in the former topic", () -> lag("mover/lag").path("lag").asInt(-1) == 0);
+        assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("0");
+        assertThat(lag("mover/lag?topic=before").path("lag").intValue()).isEqualTo(3);
+    }
+
+    @Test
     void aPageOfLargeDeadLettersEndsEarly() throws Exception {
         topic("large", 1);
         for (int i = 0; i < 4; i++) {
@@ -333,7 +395,7 @@ class RestApiTest {
     @Test
     void anObserverGetsTheDiagnosis() throws Exception {
         assertThat(api.call("watcher", "GET /cluster/diagnosis", "").json().findValuesAsText("problem"))
-                .contains("the metadata group loses its quorum if one node fails: 1 of 1 voters are up");
+                .contains("the metadata group loses its quorum if one node fails: 1 of 1 voter is up");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.raftmq.client;
 import java.util.List;
 
 /**
- * What a partition holds, and the consumer groups that have progress in it.
+ * What a partition holds, and the consumer groups that have progress in it or subscribe to its topic.
  *
  * @param logStartOffset the oldest retained offset
  * @param endOffset the offset that the next message will get
@@ -18,7 +18,8 @@ public record PartitionUsage(
     /**
      * A consumer group in one partition.
      *
-     * @param lag the number of unconsumed messages, including outstanding ones
+     * @param lag the number of unconsumed messages, including outstanding ones; all retained messages if the group has not
+     *     started here, and 0 if it no longer subscribes to the topic
      */
     public record Group(String name, long lag, long deadLetters) {}
 

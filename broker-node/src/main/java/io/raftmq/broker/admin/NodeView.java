@@ -12,6 +12,7 @@ import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.stats.Stats;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
@@ -70,11 +71,14 @@ public record NodeView(
         }
         long leaderless = leaderless();
         if (leaderless > 0) {
-            reasons.add(leaderless + " replicas have no known leader");
+            reasons.add(Counts.of(leaderless, "replica has", "replicas have") + " no known leader");
         }
         int behind = host.behind();
         if (behind > 0) {
-            reasons.add(behind + " replicas are still catching up with their leaders");
+            reasons.add(Counts.of(
+                    behind,
+                    "replica is still catching up with its leader",
+                    "replicas are still catching up with their leaders"));
         }
         return reasons;
     }

@@ -32,17 +32,21 @@ final class Dump {
                 Set<GroupId> partitions = partitions(state, log);
                 Map<Long, String> names = TopicNames.byUid(state, log, output);
                 Set<String> absent = new TreeSet<>(selection.topics());
+                Set<Long> absentUids = new TreeSet<>(selection.topicUids());
                 int dumped = 0;
                 for (GroupId id : partitions) {
                     String topic = names.get(id.topicUid());
                     if (selection.includes(id, topic)) {
                         absent.removeIf(name -> name.equals(topic));
+                        absentUids.remove(id.topicUid());
                         new PartitionDump(new Lines(id, topic), log, selection, output).run(state, scratch);
                         dumped++;
                     }
                 }
                 absent.forEach(
                         topic -> output.gap("the directory has no selected partition of a topic named " + topic));
+                absentUids.forEach(
+                        uid -> output.gap("the directory has no selected partition of a topic with the uid " + uid));
                 output.flush();
                 output.note("partitions: " + dumped + ", lines: " + output.lines() + ", gaps: " + output.gaps());
             }

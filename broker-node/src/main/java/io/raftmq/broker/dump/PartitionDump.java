@@ -43,9 +43,11 @@ final class PartitionDump {
                 output.gap(lines + ": the log ends at entry " + log.bounds(id).last()
                         + ", but the state has applied entry " + applied);
             }
-            StatePrinter printer = new StatePrinter(machine, applied, lines, new Batches(log, id), selection, output);
-            long unreplayed = replay(Math.max(applied, 0) + 1, table);
+            long unreplayed = Math.max(applied, 0) + 1;
             try {
+                StatePrinter printer =
+                        new StatePrinter(machine, applied, lines, new Batches(log, id), selection, output);
+                unreplayed = replay(unreplayed, table);
                 printer.print();
             } catch (RuntimeException e) {
                 gap("its state is inconsistent, and was not printed completely", e);

@@ -77,7 +77,12 @@ final class StatePrinter {
         long last = Math.min(selection.toOffset(), machine.messages().offsetForTime(selection.untilMs()) - 1);
         try (GapRuns missing = new GapRuns(output, lines + ": offsets")) {
             while (offset <= last) {
-                for (QueueEntry entry : machine.messages().scan(offset, Integer.MAX_VALUE, PAGE)) {
+                List<QueueEntry> page = machine.messages().scan(offset, Integer.MAX_VALUE, PAGE);
+                if (page.isEmpty()) {
+                    missing.add(offset, last);
+                    return;
+                }
+                for (QueueEntry entry : page) {
                     QueueEntry located = machine.messages().located(entry);
                     for (; offset < entry.endOffset() && offset <= last; offset++) {
                         MessageRecord message = read(located, offset - entry.baseOffset());

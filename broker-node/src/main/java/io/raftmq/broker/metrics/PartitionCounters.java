@@ -2,6 +2,7 @@ package io.raftmq.broker.metrics;
 
 import io.raftmq.client.wire.BatchKind;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +19,15 @@ public final class PartitionCounters {
     /** Clients choose group names; further groups count only in the partition's totals. */
     private static final int MAX_GROUPS = 10_000;
 
+    private static final int MAX_UNCOMMITTED = 64;
+    private static final int MAX_NAME_LENGTH = 255;
+
     private final Flow in = new Flow();
     private final Flow out = new Flow();
     private final AtomicLongArray sizes = new AtomicLongArray(SIZE_BOUNDS.size() + 1);
     private final AtomicLongArray events = new AtomicLongArray(Event.values().length);
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
+    private final Map<String, Flow> uncommitted = new LinkedHashMap<>();
 
     /** What happens to delayed and transactional messages. */
     public enum Event {
@@ -86,6 +91,29 @@ public final class PartitionCounters {
         }
     }
 
+    /**
+     * Adds a delivery that is already in the partition's totals to a pull consumer's group. Such a group exists only from its first
+     * commit on, so its deliveries are set aside until {@link #retainGroups} finds it.
+     *
+     * @param name as the client gave it; empty for none
+     */
+    public void pulled(String name, long messages, long bytes) {
+        if (messages == 0 || name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+            return;
+        }
+        Group known = groups.get(name);
+        if (known != null) {
+            known.out().add(messages, bytes);
+            return;
+        }
+        synchronized (uncommitted) {
+            uncommitted.computeIfAbsent(name, absent -> new Flow()).add(messages, bytes);
+            if (uncommitted.size() > MAX_UNCOMMITTED) {
+                uncommitted.remove(uncommitted.keySet().iterator().next());
+            }
+        }
+    }
+
     public void deadLettered(String name, long messages) {
         Group group = group(name);
         if (group != null) {
@@ -129,5 +157,14 @@ public final class PartitionCounters {
 
     public void retainGroups(Predicate<String> exists) {
         groups.keySet().removeIf(exists.negate());
+        synchronized (uncommitted) {
+            uncommitted.forEach((name, pulled) -> {
+                Group group = exists.test(name) ? group(name) : null;
+                if (group != null) {
+                    group.out().add(pulled.messages(), pulled.bytes());
+                }
+            });
+            uncommitted.keySet().removeIf(exists);
+        }
     }
 }

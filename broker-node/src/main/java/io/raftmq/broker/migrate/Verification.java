@@ -5,6 +5,7 @@ import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.text.Counts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -100,7 +101,7 @@ final class Verification {
             problems.add(link + " differs: " + originals.count + " messages with checksum " + originals.checksum()
                     + " at the source, " + copies.count + " with " + copies.checksum() + " here");
         } else if (lag > 0 && !allowLag) {
-            problems.add(link + " has " + lag + " messages that are not copied yet");
+            problems.add(link + " has " + Counts.of(lag, "message that is", "messages that are") + " not copied yet");
         }
         String result = !equal ? "different" : lag > 0 ? "behind" : "equal";
         int partition = link.partition().partition();

@@ -1,6 +1,7 @@
 package io.raftmq.broker.rest;
 
 import io.raftmq.broker.inprocess.Receipt;
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 final class ReceiveRoutes {
 
     private static final int MAX_MESSAGES = 1_000;
+    private static final String DEAD_LETTERS = "%DLQ%";
     private static final Duration MAX_LEASE = Duration.ofHours(12);
     private static final List<Field> RECEIPT = List.of(Field.of("!receipt", "The receipt that came with the message"));
     private static final List<Field> LEASE =
@@ -100,9 +102,14 @@ final class ReceiveRoutes {
                     in.required("topic"), in.optional("filter", Filter::new).orElse(Filter.all()));
         }
         Duration wait = in.duration("wait", Duration.ZERO, Duration.ofMinutes(1), Duration.ofSeconds(5));
+        int max = in.integer("max", 1, MAX_MESSAGES, 1);
+        Duration lease = lease(in);
+        SimpleConsumerOptions member = options.build();
+        (in.has("topic") ? List.of(in.required("topic")) : subscriptions.keySet())
+                .forEach(name -> requireKnown(in, name));
         return in.request()
                 .client()
-                .receive(options.build(), in.integer("max", 1, MAX_MESSAGES, 1), lease(in), wait)
+                .receive(member, max, lease, wait)
                 .thenApplyAsync(
                         messages -> Json.map(
                                 "messages",
@@ -111,6 +118,18 @@ final class ReceiveRoutes {
                                                 Output.plus(CliModels.message(message), "receipt", Receipt.of(message)))
                                         .toList()),
                         Operation.ENCODER);
+    }
+
+    /** A receive sets the group's subscriptions, so a misspelled name must not get that far. */
+    private static void requireKnown(Input in, String name) {
+        if (!name.startsWith(DEAD_LETTERS)) {
+            TopicRoutes.existing(in, name);
+        } else {
+            String owner = name.substring(DEAD_LETTERS.length());
+            if (in.admin().describeGroup(owner).isEmpty()) {
+                throw Output.unknown(FailureCode.UNKNOWN_GROUP, "consumer group " + owner);
+            }
+        }
     }
 
     private static Object ack(Input in) {

@@ -1,10 +1,13 @@
 package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Tells which of the groups that have progress in a topic's partitions still consume that topic. */
 public final class Subscribers {
@@ -17,6 +20,16 @@ public final class Subscribers {
     public static Predicate<String> of(MetadataImage image, long topicUid) {
         Topic topic = image.topic(topicUid).orElse(null);
         return name -> topic != null && subscribes(image, name, topic.name());
+    }
+
+    /**
+     * Whether the topic's partitions in which the group has not started count as its lag. A pull consumer may read only some
+     * partitions, and RocketMQ's broadcast consumers keep their offsets to themselves.
+     */
+    public static boolean countsUnstarted(@Nullable ConsumerGroup group, String topic) {
+        return group != null
+                && group.subscriptions().containsKey(topic)
+                && !(group.classic() && group.mode() == GroupMode.BROADCAST);
     }
 
     private static boolean subscribes(MetadataImage image, String name, String topic) {

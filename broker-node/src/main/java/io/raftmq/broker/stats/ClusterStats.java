@@ -1,5 +1,6 @@
 package io.raftmq.broker.stats;
 
+import io.raftmq.broker.runtime.Subscribers;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
@@ -120,28 +121,39 @@ public final class ClusterStats {
     }
 
     /**
-     * A group's lag on a topic. The group need not exist or subscribe to it: then every retained message counts. Empty if there is
-     * no such topic.
+     * A group's lag on a topic. The group need not exist or subscribe to it: then its last positions count, and every retained
+     * message where it has none. Empty if there is no such topic.
      */
     public Optional<SubscriptionStats> lag(String group, String topic) {
-        Optional<SubscriptionStats> known = group(group).stream()
+        Optional<SubscriptionStats> known = listed(group, topic);
+        TopicStats found = topics.get(topic);
+        if (found == null
+                || (known.isPresent()
+                        && Subscribers.of(image, found.topic().uid()).test(group))) {
+            return known;
+        }
+        return Optional.of(new SubscriptionStats(
+                group,
+                topic,
+                known.filter(SubscriptionStats::started).isPresent(),
+                found.isComplete(),
+                found.partitions().stream()
+                        .map(each -> each.backlogIfSubscribed(group, timeMs))
+                        .reduce(Backlog.NONE, Backlog::plus),
+                known.map(SubscriptionStats::rates).orElse(Rates.NONE)));
+    }
+
+    private Optional<SubscriptionStats> listed(String group, String topic) {
+        return group(group).stream()
                 .flatMap(found -> found.topics().stream())
                 .filter(each -> each.topic().equals(topic))
                 .findFirst();
-        return known.or(() -> topic(topic)
-                .map(found -> new SubscriptionStats(
-                        group,
-                        topic,
-                        false,
-                        found.isComplete(),
-                        Backlog.unread(found.messages(), found.oldestStoreTimeMs(), timeMs),
-                        Rates.NONE)));
     }
 
     /** A group's progress in each partition of a topic, except the missing ones. */
     public List<GroupProgress> progress(String group, String topic) {
         boolean counted =
-                lag(group, topic).filter(each -> each.backlog().lag() > 0).isPresent();
+                listed(group, topic).map(each -> each.backlog().lag() > 0).orElse(true);
         return topic(topic).stream()
                 .flatMap(found -> found.partitions().stream())
                 .filter(partition -> !partition.isMissing())

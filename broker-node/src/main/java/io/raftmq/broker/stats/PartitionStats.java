@@ -42,6 +42,15 @@ public record PartitionStats(
                                 .anyMatch(each -> !each.getLearner() && !each.getInSync()));
     }
 
+    /** What the group would have to consume here if it subscribed to the topic. */
+    Backlog backlogIfSubscribed(String group, long nowMs) {
+        return report.getGroupsList().stream()
+                .filter(standing -> standing.getGroup().equals(group) && standing.getOffset() >= 0)
+                .findFirst()
+                .map(standing -> Backlog.of(standing, true, nowMs))
+                .orElseGet(() -> fromEarliest(nowMs).backlog());
+    }
+
     /** The progress of a group that has not started here. */
     GroupProgress fromEarliest(long nowMs) {
         return new GroupProgress(

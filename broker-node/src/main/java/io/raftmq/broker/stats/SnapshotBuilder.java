@@ -2,7 +2,6 @@ package io.raftmq.broker.stats;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.runtime.Subscribers;
-import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
@@ -118,7 +117,7 @@ final class SnapshotBuilder {
         List<SubscriptionStats> groups = new ArrayList<>();
         Backlog backlog = Backlog.NONE;
         for (String name : names) {
-            SubscriptionStats group = subscription(name, topic, partitions, countsUnstarted(name, subscribes));
+            SubscriptionStats group = subscription(name, topic, partitions, countsUnstarted(name, topic));
             byGroup.computeIfAbsent(group.group(), absent -> new ArrayList<>()).add(group);
             if (!DeadLetterNames.isReader(name)) {
                 groups.add(group);
@@ -128,10 +127,8 @@ final class SnapshotBuilder {
         return new TopicStats(topic, List.copyOf(partitions), List.copyOf(groups), backlog, rates);
     }
 
-    /** A pull consumer may read only some partitions, and RocketMQ's broadcast consumers keep their offsets to themselves. */
-    private boolean countsUnstarted(String name, Predicate<String> subscribes) {
-        ConsumerGroup group = image.groups().get(name);
-        return group != null && subscribes.test(name) && !(group.classic() && group.mode() == GroupMode.BROADCAST);
+    private boolean countsUnstarted(String name, Topic topic) {
+        return Subscribers.countsUnstarted(image.groups().get(name), topic.name());
     }
 
     private SubscriptionStats subscription(
@@ -173,7 +170,7 @@ final class SnapshotBuilder {
         for (GroupStanding group : report.getGroupsList()) {
             String name = group.getGroup();
             Backlog backlog = Backlog.of(group, subscribes.test(name), nowMs);
-            if (group.getOffset() < 0 && countsUnstarted(name, subscribes)) {
+            if (group.getOffset() < 0 && countsUnstarted(name, topic)) {
                 long retained = report.getEndOffset() - report.getLogStartOffset();
                 backlog = backlog.plus(Backlog.unread(retained, report.getOldestStoreTimeMs(), nowMs));
             }

@@ -57,6 +57,15 @@ class SnapshotTest {
     }
 
     @Test
+    void aNamedTopicCountsAfterTheGroupHasLeftIt() {
+        group("billing", GroupMode.SHARED, false, "other");
+        ClusterStats stats = build(Baseline.NONE, report(1, 0, led(0).addGroups(standing("billing", 3)), led(1)));
+
+        assertThat(stats.group("billing").orElseThrow().backlog().lag()).isZero();
+        assertThat(stats.lag("billing", "orders").orElseThrow().backlog().lag()).isEqualTo(3 + 60);
+    }
+
+    @Test
     void theNewestLeaderCountsAndWhatNobodyReportedIsMissing() {
         group("billing", GroupMode.SHARED, false, "orders");
         group("idle", GroupMode.SHARED, false, "other");

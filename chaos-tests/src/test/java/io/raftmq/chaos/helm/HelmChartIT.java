@@ -86,6 +86,7 @@ class HelmChartIT {
                         .properties());
 
         assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("set confirmScaleIn=2");
+        isRefused("replicas=5,confirmScaleIn=3", "Set confirmScaleIn=0");
         isRefused("replica=5", "'replica' not allowed");
         isRefused("resources.limits.memory=1Gi", "give at least 1536Mi");
         isRefused("'config.cluster\\.initial=x'", "config has cluster.initial");

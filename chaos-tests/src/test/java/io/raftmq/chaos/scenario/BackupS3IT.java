@@ -70,7 +70,7 @@ class BackupS3IT {
                     producer.send(Message.of("orders", body));
                     runbook.run("backup create s3:", at).ok();
                 }
-                assertThat(runbook.run("backup prune", server, login).ok()).contains("deleted 1 backups and 1 chunks");
+                assertThat(runbook.run("backup prune", server, login).ok()).contains("deleted 1 backup and 1 chunk of");
                 assertThat(store.list("locks/")).isEmpty();
                 assertThat(store.get("absent", 1)).isNull();
 

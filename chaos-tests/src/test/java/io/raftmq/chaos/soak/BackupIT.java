@@ -61,7 +61,7 @@ class BackupIT {
                 backup.join().ok();
             }
         }
-        assertThat(runbook.run("backup prune").ok()).contains("deleted 1 backups");
+        assertThat(runbook.run("backup prune").ok()).contains("deleted 1 backup and");
         runbook.run("backup verify").ok();
         assertThat(runbook.run("backup list").ok().lines()).hasSize(2);
 

@@ -13,6 +13,7 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupTopic;
+import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -71,7 +72,7 @@ final class BackupCommand {
             description =
                     "Lists the backups, oldest first. Needs no cluster. Exits with an error status if a manifest is damaged.")
     int list(@Mixin StoreOptions store) throws IOException {
-        Backups backups = new Backups(store.open(root));
+        Backups backups = new Backups(store.openExisting(root));
         Table table = new Table("ID", "FINISHED", "CLUSTER", "TOPICS", "SIZE");
         List<Object> rows = new ArrayList<>();
         int exit = ExitCodes.OK;
@@ -101,7 +102,7 @@ final class BackupCommand {
             @Option(names = "--id", paramLabel = "ID", description = "The backup. Default: the newest") @Nullable
                     String id)
             throws IOException {
-        Backups backups = new Backups(store.open(root));
+        Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
         backups.verify(manifest, manifest.getPartitionsList(), transfer.start(root));
         root.print(Shown.of("verified " + summary(manifest), json(manifest)));
@@ -117,7 +118,7 @@ final class BackupCommand {
                     int keep,
             @Mixin PlanConfirmation confirmation)
             throws IOException {
-        Prune prune = new Prune(store.open(root), Clock.systemUTC());
+        Prune prune = new Prune(store.openExisting(root), Clock.systemUTC());
         Prune.Plan plan = prune.plan(keep);
         if (plan.backups().isEmpty() && plan.chunks() == 0) {
             root.print(Shown.of("nothing to delete", shown(plan, true).json()));
@@ -129,9 +130,10 @@ final class BackupCommand {
     }
 
     private static Shown shown(Prune.Plan plan, boolean done) {
-        String text = (done ? "deleted " : "to delete: ") + plan.backups().size() + " backups and " + plan.chunks()
-                + " chunks of " + Transfer.size(plan.bytes()) + "; "
-                + plan.kept().size() + " backups are kept";
+        String text =
+                (done ? "deleted " : "to delete: ") + Counts.of(plan.backups().size(), "backup") + " and "
+                        + Counts.of(plan.chunks(), "chunk") + " of " + Transfer.size(plan.bytes()) + "; "
+                        + Counts.of(plan.kept().size(), "backup is", "backups are") + " kept";
         return Shown.of(
                 done
                         ? text
@@ -150,7 +152,7 @@ final class BackupCommand {
     }
 
     private static String summary(BackupManifest manifest) {
-        return "backup " + manifest.getId() + ": " + manifest.getTopicsCount() + " topics, "
+        return "backup " + manifest.getId() + ": " + Counts.of(manifest.getTopicsCount(), "topic") + ", "
                 + Transfer.size(Backups.bytes(manifest.getPartitionsList()));
     }
 

@@ -42,6 +42,9 @@ final class ConsumeRun {
 
     private final Map<TopicPartition, Long> uncommitted = new HashMap<>();
 
+    /** Where the run began in partitions in which the group has no offset. Only partitions with an offset count towards its lag. */
+    private final Map<TopicPartition, Long> starts = new HashMap<>();
+
     /**
      * @param idleExit ends the run when nothing came for so long and nothing is known to be there; null reads on for ever
      * @param patience how long a run that is to end by itself waits for messages that are known to be there
@@ -81,6 +84,9 @@ final class ConsumeRun {
         for (TopicPartition partition : partitions) {
             consumer.assign(List.of(partition));
             seek.accept(partition);
+            if (commits && consumer.committed(partition).isEmpty()) {
+                starts.put(partition, consumer.position(partition));
+            }
             long end = until == null ? consumer.endOffset(partition) : consumer.offsetAt(partition, until);
             readTo(end, partition, until != null);
             behind.put(partition, printed.getOrDefault(partition, consumer.position(partition)));
@@ -181,6 +187,11 @@ final class ConsumeRun {
     /** In this order: what is committed has been printed. */
     private void flushAndCommit() throws IOException {
         out.flush();
+        if (!printed.isEmpty()) {
+            starts.keySet().removeAll(printed.keySet());
+            uncommitted.putAll(starts);
+            starts.clear();
+        }
         if (commits && !uncommitted.isEmpty()) {
             consumer.commit(uncommitted);
             uncommitted.clear();

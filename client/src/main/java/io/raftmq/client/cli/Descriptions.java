@@ -12,6 +12,7 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.Counts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,8 @@ final class Descriptions {
         long partitions = topics.stream().mapToLong(t -> t.partitions().size()).sum();
         String text = "cluster " + cluster.clusterId() + ", metadata leader "
                 + (cluster.metaLeader() < 0 ? "unknown" : "node " + cluster.metaLeader()) + ", feature level "
-                + cluster.featureLevel() + ", " + topics.size() + " topics, " + partitions + " partitions\n" + table;
+                + cluster.featureLevel() + ", " + Counts.of(topics.size(), "topic") + ", "
+                + Counts.of(partitions, "partition") + "\n" + table;
         return Shown.of(
                 text,
                 Json.map(

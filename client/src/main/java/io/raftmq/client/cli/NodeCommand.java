@@ -4,6 +4,7 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.text.Counts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ final class NodeCommand {
             } else {
                 int left = client.admin().drainNode(node);
                 root.print(Shown.of(
-                        "node " + node + " is draining, " + left + " partitions left",
+                        "node " + node + " is draining, " + Counts.of(left, "partition") + " left",
                         Json.map("node", node, "partitionsLeft", left)));
             }
         }

@@ -1,14 +1,12 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.net.ConnectFailures;
 import io.raftmq.client.net.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,7 +17,6 @@ final class Reachability implements AutoCloseable {
     private static final int DELAY_MS = 400;
     private static final int CONNECT_MS = 800;
     private static final int LOOKUP_SECONDS = 5;
-    private static final String SILENT = "no response";
 
     private final List<String> addresses;
     private boolean closed;
@@ -58,7 +55,7 @@ final class Reachability implements AutoCloseable {
     String problem() {
         List<CompletableFuture<String>> probes = addresses.stream()
                 .map(address -> CompletableFuture.supplyAsync(() -> probe(address), Reachability::inBackground)
-                        .completeOnTimeout(SILENT, LOOKUP_SECONDS, TimeUnit.SECONDS))
+                        .completeOnTimeout(ConnectFailures.NO_RESPONSE, LOOKUP_SECONDS, TimeUnit.SECONDS))
                 .toList();
         List<String> reasons = new ArrayList<>();
         for (int i = 0; i < probes.size(); i++) {
@@ -78,12 +75,8 @@ final class Reachability implements AutoCloseable {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MS);
             return "";
-        } catch (UnknownHostException e) {
-            return "unknown host";
-        } catch (SocketTimeoutException e) {
-            return SILENT;
         } catch (IOException e) {
-            return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+            return ConnectFailures.reason(e);
         }
     }
 

@@ -7,6 +7,7 @@ import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -81,7 +82,7 @@ final class RebalanceRun {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"
-                        : progress.moving() + " partitions moving, " + progress.queued() + " queued",
+                        : Counts.of(progress.moving(), "partition") + " moving, " + progress.queued() + " queued",
                 Json.map("queued", progress.queued(), "moving", progress.moving()));
     }
 
@@ -104,8 +105,8 @@ final class RebalanceRun {
         String text = (plan.moves().isEmpty() ? "nothing to move" : moves) + "\n\n" + nodes
                 + (plan.skippedPartitions() == 0
                         ? ""
-                        : "\n\n" + plan.skippedPartitions()
-                                + " partitions were left out: they are moving or being repaired, or a node of theirs is down or draining");
+                        : "\n\n" + Counts.of(plan.skippedPartitions(), "partition was", "partitions were")
+                                + " left out: moving, being repaired, or on a node that is down or draining");
         return Shown.of(
                 text,
                 Json.map(

@@ -13,6 +13,7 @@ import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
+import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +85,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--as needs --topic");
         }
         Transfer paced = transfer.start(root);
-        Backups backups = new Backups(store.open(root));
+        Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
         try (RaftMqClient client = root.connect()) {
             BackupCalls cluster = ((ClusterAdmin) client.admin()).backups();
@@ -96,7 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
             List<String> names =
                     plan.topics().stream().map(each -> each.create().getName()).toList();
             root.print(Shown.of(
-                    "restored " + names.size() + " topics from backup " + manifest.getId(),
+                    "restored " + Counts.of(names.size(), "topic") + " from backup " + manifest.getId(),
                     Json.map("done", true, "id", manifest.getId(), "topics", names)));
         }
         return ExitCodes.OK;
@@ -140,8 +141,8 @@ final class RestoreCommand implements Callable<Integer> {
                 + Instant.ofEpochMilli(manifest.getStartedMs()) + " to "
                 + Instant.ofEpochMilli(manifest.getFinishedMs()) + "\n" + table
                 + (plan.whole()
-                        ? "\nand " + groups + " groups, " + quotas + " quotas, "
-                                + plan.users().size() + " users"
+                        ? "\nand " + Counts.of(groups, "group") + ", " + Counts.of(quotas, "quota") + ", "
+                                + Counts.of(plan.users().size(), "user")
                         : "")
                 + notes.stream().map(note -> "\nnote: " + note).collect(Collectors.joining());
         return Shown.of(
@@ -180,8 +181,8 @@ final class RestoreCommand implements Callable<Integer> {
                 .filter(user -> !user.getSealedSecret().isEmpty())
                 .count();
         if (sealed > 0) {
-            notes.add(sealed
-                    + " users have a signing secret, which works only if access.key-file has the old cluster's key");
+            notes.add(Counts.of(sealed, "user has", "users have")
+                    + " a signing secret, which works only if access.key-file has the old cluster's key");
         }
         return notes;
     }

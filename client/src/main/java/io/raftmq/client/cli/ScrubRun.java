@@ -5,6 +5,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -73,8 +74,9 @@ final class ScrubRun implements Shown {
     public String text() {
         List<String> lines = new ArrayList<>();
         for (ScrubStatus status : results.values()) {
-            lines.add("node " + status.nodeId() + ": " + status.bytesRead() + " bytes read, " + status.entriesRepaired()
-                    + " entries repaired, " + status.unrepaired() + " findings not repaired");
+            lines.add("node " + status.nodeId() + ": " + status.bytesRead() + " bytes read, "
+                    + Counts.of(status.entriesRepaired(), "entry", "entries") + " repaired, "
+                    + Counts.of(status.unrepaired(), "finding") + " not repaired");
             status.findings()
                     .forEach(finding -> lines.add(
                             (finding.repaired() ? "  repaired: " : "  NOT REPAIRED: ") + finding.description()));

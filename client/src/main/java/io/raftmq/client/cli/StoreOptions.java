@@ -5,6 +5,7 @@ import io.raftmq.client.cli.backup.DirectoryStore;
 import io.raftmq.client.cli.backup.S3Store;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +52,16 @@ final class StoreOptions {
                     "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
         }
         return new DirectoryStore(Path.of(location));
+    }
+
+    /** For commands that only read or delete: a mistyped directory must not pass for an empty store. */
+    BackupStore openExisting(RootCommand root) throws IOException {
+        BackupStore store = open(root);
+        if (store instanceof DirectoryStore && !Files.isDirectory(Path.of(location))) {
+            throw new IOException("there is no backup in " + store
+                    + ": it is not a directory; check the path, and that it is mounted");
+        }
+        return store;
     }
 
     private List<String> keys() throws IOException {

@@ -11,6 +11,7 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Leaders;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -165,9 +166,9 @@ final class TopicCommand {
                 .mapToInt(partition -> Math.max(0, partition.replicas().size() - replicas))
                 .sum();
         if (erased > 0 && replicas > 0) {
-            root.warn("this erases " + erased + " replicas of topic " + name + "; with " + replicas
-                    + " replicas, a partition stays available while at most " + (replicas - 1) / 2
-                    + " of its nodes are down");
+            root.warn("this erases " + Counts.of(erased, "replica") + " of topic " + name + "; with "
+                    + Counts.of(replicas, "replica") + ", a partition stays available while at most "
+                    + (replicas - 1) / 2 + " of its nodes are down");
             confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
         }
     }

@@ -8,6 +8,7 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.Counts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,7 @@ final class TraceText {
         }
         if (!hold.producerGroup().isEmpty()) {
             table.row("producer group", hold.producerGroup())
-                    .row("checked", hold.checks() + " times, next at " + orDash(hold.nextCheck()))
+                    .row("checked", Counts.of(hold.checks(), "time") + ", next at " + orDash(hold.nextCheck()))
                     .row("rolled back at", orDash(hold.expires()));
         }
         if (hold.ended() != null) {
@@ -104,13 +105,13 @@ final class TraceText {
         DeadLetter letter = group.deadLetter();
         return switch (group.place()) {
             case LEASED -> "LEASED" + to(group.member()) + " until " + group.until() + ", attempt " + group.attempt();
-            case WAITING -> "WAITING until " + group.until() + ", after " + group.attempt() + " attempts";
+            case WAITING -> "WAITING until " + group.until() + ", after " + Counts.of(group.attempt(), "attempt");
             case PARKED -> "PARKED behind offset " + group.behindOffset() + " of its message group";
             case DEAD ->
                 letter == null
                         ? "DEAD"
-                        : "DEAD since " + letter.lastFailure() + ", " + letter.reason() + " after " + letter.attempts()
-                                + " attempts" + note(letter.note());
+                        : "DEAD since " + letter.lastFailure() + ", " + letter.reason() + " after "
+                                + Counts.of(letter.attempts(), "attempt") + note(letter.note());
             case SKIPPED -> "SKIPPED: the group started at offset " + group.begunOffset() + " at " + group.begunAt();
             case BROADCAST -> "BROADCAST: " + group.membersPast() + " of " + group.members() + " members are past it";
             default -> group.place().name();

@@ -9,6 +9,7 @@ import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +64,8 @@ final class Usage {
     private static Usage of(RootCommand root, Admin admin, List<String> topics) {
         PartitionUsage.Report report = admin.usage(topics);
         if (!report.unavailable().isEmpty()) {
-            root.warn("the figures and groups of " + report.unavailable().size() + " partitions, such as "
+            root.warn("the figures and groups of "
+                    + Counts.of(report.unavailable().size(), "partition") + ", such as "
                     + report.unavailable().get(0) + ", are missing: no leader responded");
         }
         return new Usage(report.partitions());

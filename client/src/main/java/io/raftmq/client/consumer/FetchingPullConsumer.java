@@ -75,13 +75,14 @@ public final class FetchingPullConsumer implements PullConsumer {
             readers.computeIfAbsent(
                     partition,
                     key -> new PartitionReader(
-                            key,
-                            PartitionReader.ANY_TOPIC,
-                            readAhead,
-                            options.filter().text(),
-                            leaders,
-                            null,
-                            signal::raise));
+                                    key,
+                                    PartitionReader.ANY_TOPIC,
+                                    readAhead,
+                                    options.filter().text(),
+                                    leaders,
+                                    null,
+                                    signal::raise)
+                            .countedFor(options.group()));
         }
     }
 

@@ -46,6 +46,7 @@ final class PartitionReader {
     private final LeaderCalls leaders;
     private final @Nullable ReadFence fence;
     private final Runnable onChange;
+    private String metricsGroup = "";
 
     private final ArrayDeque<AnswerBatches.Part> fetched = new ArrayDeque<>();
     private final ArrayDeque<MessageView> decoded = new ArrayDeque<>();
@@ -92,6 +93,12 @@ final class PartitionReader {
         this.leaders = leaders;
         this.onChange = onChange;
         readAhead.partitionCame();
+    }
+
+    /** Names the group in which a reader without a fence commits, for the brokers' metrics. */
+    synchronized PartitionReader countedFor(@Nullable String group) {
+        metricsGroup = group == null || consumed.isDeadLetters() ? "" : group;
+        return this;
     }
 
     TopicPartition partition() {
@@ -148,6 +155,7 @@ final class PartitionReader {
                 .setMaxBytes(readAhead.requestBytes())
                 .setMinBytes(1)
                 .setFilter(filter)
+                .setMetricsGroup(metricsGroup)
                 .setDeadLettersOf(consumed.deadLettersOf())
                 .setMaxWaitMs(Math.toIntExact(LONG_POLL.toMillis()));
         if (fence != null) {

@@ -10,6 +10,7 @@ import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.TopicInfo;
+import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class Checks {
                 .map(NodeInfo::getId)
                 .toList();
         long votersUp = voters.stream().filter(up::contains).count();
-        String state = votersUp + " of " + voters.size() + " voters are up";
+        String state = votersUp + " of " + Counts.of(voters.size(), "voter is", "voters are") + " up";
         if (metadata.getNodesCount() == 0) {
             findings.add(
                     CRITICAL,

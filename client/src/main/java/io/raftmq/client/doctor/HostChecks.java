@@ -96,6 +96,7 @@ public final class HostChecks {
                     "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes"
                             + (report.getDiskFull() ? ", and refuses sends" : ""),
                     "Add space, or shorten retention with raftmq topic alter. From disk.trim.percent on, messages are deleted before their retention time."
+                            + " Unlike in df, space that the file system reserves counts as used."
                             + see("recovery"));
         }
         HostState host = report.getHost();

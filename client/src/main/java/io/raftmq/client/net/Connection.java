@@ -226,7 +226,7 @@ final class Connection {
                 // What comes of a handshake that fails is told by the pipeline.
                 tls.whenSecure(dialled.channel(), this::greet);
             } else {
-                broken("could not be reached: " + done.cause(), done.cause());
+                broken("could not be reached: " + ConnectFailures.reason(done.cause()), done.cause());
             }
         });
     }

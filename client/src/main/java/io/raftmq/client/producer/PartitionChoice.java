@@ -5,6 +5,7 @@ import io.raftmq.client.Message;
 import io.raftmq.client.PartitionSelector;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.KeyedPartition;
+import io.raftmq.client.wire.text.Counts;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +82,8 @@ final class PartitionChoice {
                     code,
                     false,
                     false,
-                    "partition " + partition + " " + how + ", but topic " + topic + " has " + partitions
-                            + " partitions");
+                    "partition " + partition + " " + how + ", but topic " + topic + " has "
+                            + Counts.of(partitions, "partition"));
         }
         return partition;
     }

@@ -11,6 +11,7 @@ import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode.Retry;
+import io.raftmq.client.wire.text.Counts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -144,8 +145,8 @@ public final class LeaderCalls {
             if (ask.partition() >= route.partitions().size()) {
                 fail(RequestException.local(
                         FailureCode.UNKNOWN_PARTITION,
-                        ask.topic() + " has " + route.partitions().size() + " partitions; partition " + ask.partition()
-                                + " does not exist"));
+                        ask.topic() + " has " + Counts.of(route.partitions().size(), "partition") + "; partition "
+                                + ask.partition() + " does not exist"));
                 return;
             }
             Endpoint leader = routes.leader(route, ask.partition());

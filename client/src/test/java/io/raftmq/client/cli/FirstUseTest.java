@@ -95,6 +95,7 @@ class FirstUseTest {
         "produce t a b --dedupe-key k, nothing was sent",
         "produce t a --delay none, --delay",
         "produce t a --file x, not both",
+        "topic alter t --retention 7, write 7d",
         "consume t --count -1, negative",
         "consume t -g g --last 1, reset-offset",
         "consume t --last 1 --offset 2, only one",
@@ -116,6 +117,15 @@ class FirstUseTest {
         assertThat(err.toString(UTF_8)).endsWith("x: no such file\n");
         assertThat(run("produce t --file " + directory)).isEqualTo(ExitCodes.FAILED);
         assertThat(err.toString(UTF_8)).contains(directory + ": is a directory");
+    }
+
+    @Test
+    void aMissingBackupDirectoryIsNoEmptyStore() {
+        assertThat(run("backup list " + directory)).isZero();
+        for (String command : List.of("backup list ", "backup verify ", "backup prune --keep 1 ", "restore ")) {
+            assertThat(run(command + directory.resolve("x"))).isEqualTo(ExitCodes.FAILED);
+            assertThat(err.toString(UTF_8)).contains("x: it is not a directory");
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeResponse;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -148,7 +149,8 @@ final class NodeRules {
     Decision remove(RemoveNodeRequest request, MetadataImage image, LeaderMemory memory, long now) {
         Node node = known(image, request.getNodeId());
         int left = replicasOn(image, node.id());
-        Bounds.check(left == 0, "node " + node.id() + " still has " + left + " partitions: drain it first");
+        Bounds.check(
+                left == 0, "node " + node.id() + " still has " + Counts.of(left, "partition") + ": drain it first");
         Bounds.check(
                 !node.alive() && !memory.nodes().fresh(node.id(), now),
                 "node " + node.id() + " is alive and would register again: stop it first");

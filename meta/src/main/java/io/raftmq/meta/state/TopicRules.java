@@ -8,6 +8,7 @@ import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
 import io.raftmq.client.wire.proto.DeleteTopicResponse;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -114,8 +115,8 @@ final class TopicRules {
     private static MetaRecord grow(Topic topic, int wanted, MetadataImage image, NodeReports reports) {
         Bounds.check(
                 wanted > topic.partitions(),
-                "topic " + topic.name() + " has " + topic.partitions()
-                        + " partitions; the number can only be increased (requested: " + wanted + ")");
+                "topic " + topic.name() + " has " + Counts.of(topic.partitions(), "partition")
+                        + "; the number can only be increased (requested: " + wanted + ")");
         int more = wanted - topic.partitions();
         checkPartitions(wanted, more, image);
         Placer placer = new Placer(image, reports);
@@ -160,8 +161,8 @@ final class TopicRules {
         if (asked > placer.alive()) {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
-                    asked + " replicas were requested, but only " + placer.alive()
-                            + " nodes are alive and not draining: request fewer, or start more nodes");
+                    asked + " replicas were requested, but only " + Counts.of(placer.alive(), "node is", "nodes are")
+                            + " alive and not draining: request fewer, or start more nodes");
         }
         return asked;
     }

@@ -38,6 +38,7 @@ final class Applier implements GroupListener {
     final AtomicLong delivered = new AtomicLong();
     final AtomicInteger replacements = new AtomicInteger();
     final AtomicInteger leaderStops = new AtomicInteger();
+    final AtomicInteger askedToLead = new AtomicInteger();
     volatile long leaderTerm;
     /** What onCommitted throws, if anything. */
     volatile @Nullable RuntimeException failure;
@@ -144,6 +145,11 @@ final class Applier implements GroupListener {
 
     @Override
     public void onFollow(PeerAddress leader, long term) {}
+
+    @Override
+    public void onAskedToLead() {
+        askedToLead.incrementAndGet();
+    }
 
     @Override
     public void onMembership(Membership membership) {

@@ -174,12 +174,14 @@ class ReplicatedGroupTest {
     void leadershipMovesWhenAsked() {
         StoreNode follower = cluster.follower(GROUP);
         cluster.propose(GROUP, 5, "x");
-        Await.until("the follower leads", () -> {
+        Await.until("the follower leads, and knows that it was asked to", () -> {
             StoreNode now = cluster.leader(GROUP);
             if (now != follower) {
                 now.group(GROUP).transferLeadership(follower.self); // refused while it is under way, or too early
+            } else if (follower.applier(GROUP).askedToLead.get() == 0) {
+                now.group(GROUP).transferLeadership(cluster.follower(GROUP).self); // it was elected by chance
             }
-            return now == follower;
+            return now == follower && follower.applier(GROUP).askedToLead.get() > 0;
         });
         cluster.propose(GROUP, 5, "y");
     }

@@ -159,6 +159,9 @@ final class FetchHandler implements ApiHandler {
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
             flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
             leader.counted().delivered(group, cut.messages(), cut.bytes());
+            if (group == null) {
+                leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
+            }
             leader.answerWithBatches(
                     call,
                     FetchResponse.newBuilder()

@@ -188,6 +188,9 @@ final class FilteredFetch implements Poll {
         }
         flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
         leader.counted().delivered(group, cut.messages(), cut.bytes());
+        if (group == null) {
+            leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
+        }
         leader.answerWithBatches(call, header.build(), sent);
     }
 

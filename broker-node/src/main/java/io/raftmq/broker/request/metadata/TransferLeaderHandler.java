@@ -15,6 +15,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PreferLeaderRequest;
 import io.raftmq.client.wire.proto.TransferLeaderRequest;
 import io.raftmq.client.wire.proto.TransferLeaderResponse;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
@@ -65,7 +66,7 @@ final class TransferLeaderHandler implements ApiHandler {
         Partition partition = now.partition(topic.group(request.getPartition()))
                 .orElseThrow(() -> new InvalidRequestException(
                         ErrorCode.UNKNOWN_PARTITION,
-                        "topic " + topic.name() + " has only " + topic.partitions() + " partitions"));
+                        "topic " + topic.name() + " has only " + Counts.of(topic.partitions(), "partition")));
         PeerAddress to = partition.replicas().stream()
                 .filter(replica -> replica.node() == request.getNodeId())
                 .findFirst()

@@ -99,7 +99,8 @@ final class ChunkFormat {
         ByteBuffer in = ByteBuffer.wrap(content);
         if (content.length >= HEADER_BYTES && in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
             if (in.getInt(MAGIC.length) > VERSION) {
-                throw bad(chunk, ManifestFormat.newer(in.getInt(MAGIC.length), VERSION));
+                throw new BadBackupException(
+                        "chunk " + key(chunk), ManifestFormat.newer(in.getInt(MAGIC.length), VERSION));
             } else if (!in.slice(OWNER_AT, OWNER_BYTES).equals(owner)) {
                 throw bad(chunk, "belongs to another cluster or partition");
             }
@@ -154,6 +155,8 @@ final class ChunkFormat {
     }
 
     private BadBackupException bad(BackupChunk chunk, String problem) {
-        return new BadBackupException("chunk " + key(chunk), problem);
+        return new BadBackupException(
+                "chunk " + key(chunk),
+                problem + ". Later backups may reuse this chunk: take a new one with raftmq backup create --full");
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.client.wire.text.Sizes;
 import java.io.InterruptedIOException;
 import java.util.Locale;
@@ -73,7 +74,7 @@ public final class Transfer {
     private void report() {
         if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
             reportedNanos = System.nanoTime();
-            progress.accept(phase + ": " + done + " of " + partitions + " partitions, " + size(bytes));
+            progress.accept(phase + ": " + done + " of " + Counts.of(partitions, "partition") + ", " + size(bytes));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.wire.text.Counts;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -32,7 +33,8 @@ public final class Leaders {
                         FailureCode.NOT_LEADER,
                         true,
                         false,
-                        leaderless + " partitions of " + name + " have no leader after " + Units.text(timeout)
+                        Counts.of(leaderless, "partition") + " of " + name + (leaderless == 1 ? " has" : " have")
+                                + " no leader after " + Units.text(timeout)
                                 + "; see 'raftmq cluster describe' for nodes that are down");
             }
             LockSupport.parkNanos(POLL_NANOS);

@@ -28,8 +28,9 @@ public final class Durations {
         } else if (lower.matches("0+")) {
             return Duration.ZERO;
         } else if (lower.matches("\\d+")) {
+            String examples = lower.length() <= 3 ? "%1$sd, %1$sh, %1$sm, %1$ss or %1$sms" : "%1$ss or %1$sms";
             throw new ValueException(
-                    text, "is not a valid duration: it has no unit; write " + lower + "s or " + lower + "ms");
+                    text, "is not a valid duration: it has no unit; write " + examples.formatted(lower));
         }
         BigDecimal millis = lower.startsWith("p") ? iso(text) : sum(text, lower);
         if (millis.stripTrailingZeros().scale() > 0) {

@@ -98,7 +98,9 @@ class BackupFormatTest {
         assertRefused(
                 key, ByteBuffer.wrap(LOG.content().array().clone()).putInt(8, 2).array(), "format version 2");
         store.delete(key);
-        assertThatThrownBy(this::verify).hasMessage("chunk " + key + " is missing");
+        assertThatThrownBy(this::verify)
+                .hasMessageStartingWith("chunk " + key + " is missing")
+                .hasMessageEndingWith("raftmq backup create --full");
 
         String manifest = "backups/" + ID;
         byte[] good = store.get(manifest, 10_000);

@@ -166,7 +166,7 @@ final class PeerLink implements PeerConnection.Owner {
         eventLoop.execute(() -> {
             if (state == State.IDLE) {
                 state = State.CONNECTING;
-                dial();
+                settings.locations().whenOwnNameKnown(this::dial, eventLoop);
             }
         });
     }

@@ -1,7 +1,9 @@
 package io.raftmq.store.transport.net;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /**
@@ -12,11 +14,22 @@ public final class PeerLocations {
     private static final int MAX_ANNOUNCED = 256;
 
     private final UnaryOperator<NodeAddress> recorded;
+    private final CompletableFuture<?> ownNameKnown;
     private final Map<NodeAddress, NodeAddress> announced = new ConcurrentHashMap<>();
 
     /** @param recorded a node's location by its name, this node's included; the name itself if no move is known. Must not block */
     public PeerLocations(UnaryOperator<NodeAddress> recorded) {
+        this(recorded, CompletableFuture.completedFuture(null));
+    }
+
+    /** @param ownNameKnown no peer is dialled before it completes: until then, one of them may be this node under its first address */
+    public PeerLocations(UnaryOperator<NodeAddress> recorded, CompletableFuture<?> ownNameKnown) {
         this.recorded = recorded;
+        this.ownNameKnown = ownNameKnown;
+    }
+
+    void whenOwnNameKnown(Runnable dial, Executor executor) {
+        var unused = ownNameKnown.thenRunAsync(dial, executor);
     }
 
     NodeAddress locate(NodeAddress name) {

@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
 import io.raftmq.client.wire.proto.DeleteTopicResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,7 @@ final class TopicChangeHandlers {
         if (queues < topic.partitions()) {
             throw invalid(
                     TopicNames.toClient(topic.name()),
-                    "has " + topic.partitions() + " queues; queues can be added but not removed");
+                    "has " + Counts.of(topic.partitions(), "queue") + "; queues can be added but not removed");
         }
         if (queues == topic.partitions()) {
             return CompletableFuture.completedFuture(exchange.request().success());

@@ -22,8 +22,6 @@ final class CommitHandlers {
     private static final int QUERY_CONSUMER_OFFSET = 14;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int CLIENT_TIMEOUT_MS = 5_000;
-    private static final int AWAIT_MEMBER_MS = 1_000;
-    private static final int RECHECK_MS = 50;
     private static final long YOUNG_BYTES = 1L << 30;
 
     /** Longer than a client waits for a query: old clients take any error response for "no offset", and skip to the end. */
@@ -34,9 +32,7 @@ final class CommitHandlers {
     private final GroupReporter reporter;
     private final Rebalances rebalances;
     private final PushGroups pushGroups;
-
-    /** A pull consumer may send no heartbeats. It waits for the first of its queues only. */
-    private volatile String lastGroupWithoutMembers = "";
+    private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
     CommitHandlers(
             GatewayContext context,
@@ -73,7 +69,7 @@ final class CommitHandlers {
                 .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request, TIMEOUT))
                 .thenCompose(queue -> queue.getOffset() >= 0
                         ? CompletableFuture.completedFuture(queue.getOffset())
-                        : awaitMember(exchange, group, AWAIT_MEMBER_MS).thenApply(done -> {
+                        : awaitMember(exchange, group).thenApply(done -> {
                             if (startsAtBeginning(exchange, group, topic, partition, queue)) {
                                 return queue.getLogStartOffset();
                             }
@@ -83,17 +79,13 @@ final class CommitHandlers {
     }
 
     /** A client begins to rebalance after its first heartbeat, which another node may have received. */
-    private CompletableFuture<@Nullable Void> awaitMember(Exchange exchange, String group, int remainingMs) {
-        if (member(exchange, group) != null
-                || exchange.image().nodes().size() == 1
-                || group.equals(lastGroupWithoutMembers)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (remainingMs <= 0) {
-            lastGroupWithoutMembers = group;
-            return CompletableFuture.completedFuture(null);
-        }
-        return exchange.after(RECHECK_MS).thenCompose(due -> awaitMember(exchange, group, remainingMs - RECHECK_MS));
+    private CompletableFuture<@Nullable Void> awaitMember(Exchange exchange, String group) {
+        return exchange.image().nodes().size() == 1
+                ? CompletableFuture.completedFuture(null)
+                : heartbeats.await(
+                        new HeartbeatWait.Asker(exchange.connection().address(), group),
+                        () -> member(exchange, group) != null,
+                        exchange::after);
     }
 
     /** The member that asks; any member if its heartbeat has not arrived on this connection yet. */
