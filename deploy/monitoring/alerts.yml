@@ -121,7 +121,6 @@ groups:
           description: >-
             Sends are refused at 92 %. Old messages are already being deleted before their retention ends, and that is not enough.
             Unlike in df, space that the file system reserves counts as used.
-            Unlike in df, space that the file system reserves counts as used.
             Delete other files from the disk, or add space. Do not restart the node until then. See docs/operations/recovery.md#a-full-disk.
 
       - alert: RaftmqDiskHangs
