@@ -126,7 +126,7 @@ gateway() {
   [ "$running" != raftmq ] || target=gateway
   measure mode=sync label="rocketmq-client: 32 threads of synchronous 1 KiB sends" "${same[@]}" threads=32 size=1024 warmSecs="$warm"
   # Without postSubscription, RocketMQ may refuse a new consumer's pulls until its next heartbeat, 30 s later.
-  measure mode=drain label="rocketmq-client: push consumption of a backlog" "${same[@]}" postSubscription=1 turns=5 warmSecs=$((warm / 4))
+  measure mode=drain label="rocketmq-client: push consumption of a backlog" "${same[@]}" postSubscription=1 turns=5 warmSecs=$((warm / 2))
   carry_out
 }
 

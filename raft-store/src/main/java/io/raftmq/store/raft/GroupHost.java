@@ -73,7 +73,7 @@ public final class GroupHost implements AutoCloseable {
             Directories.createDurably(options.directory().resolve("incoming"));
             CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
             opened.add(commitLog);
-            SharedAppender appender = SharedAppender.start(commitLog);
+            SharedAppender appender = SharedAppender.start(commitLog, faults);
             opened.add(appender);
             StateStore state = StateStore.open(stateOptions(options), faults, commitLog::sync);
             opened.add(state);

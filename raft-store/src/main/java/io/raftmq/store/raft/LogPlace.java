@@ -14,6 +14,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class LogPlace implements Place {
     static final int MAX_SHARED_BYTES = 64 << 10;
 
     private static final int MAX_SHARED_EVENTS = 64;
+    private static final long THREAD_RETRY_MILLIS = 200;
     private static final Field CLOSURE = JraftPatches.field(eventClass(), "done");
 
     private final GroupLogStorage storage;
@@ -62,12 +64,21 @@ final class LogPlace implements Place {
         boolean shares = !refused && isShared(entriesOf(backlog.peek(1).get(0)));
         refused = false;
         if (!shares || !shared.submit(new SharedAppend(backlog))) {
-            execute(backlog::handleAll);
+            startOwnThread(backlog);
         } else if (home.inEventLoop() && !home.isShuttingDown()) {
             // Behind the steps that are already queued, so that their appends join this write.
             home.execute(shared::wake);
         } else {
             shared.wake();
+        }
+    }
+
+    /** Keeps trying if no thread can be started: the event may be the group's last, and its stop waits for it. */
+    private void startOwnThread(Backlog backlog) {
+        try {
+            execute(backlog::handleAll);
+        } catch (OutOfMemoryError noThread) {
+            var unused = home.schedule(() -> startOwnThread(backlog), THREAD_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -1,11 +1,13 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.FaultHandler;
 import io.raftmq.store.commitlog.AppendBatch;
 import io.raftmq.store.commitlog.CommitLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +43,16 @@ final class SharedAppender implements AutoCloseable {
         this.log = log;
     }
 
-    static SharedAppender start(CommitLog log) {
+    static SharedAppender start(CommitLog log, FaultHandler faults) {
         SharedAppender appender = new SharedAppender(log);
-        log.appenders().execute(appender::run);
+        log.appenders().execute(() -> {
+            try {
+                appender.run();
+            } catch (Throwable e) {
+                // Entries may be in the log without an fsync, and every group would wait for this thread.
+                faults.fatal("appending to the log", e);
+            }
+        });
         return appender;
     }
 
@@ -83,9 +92,8 @@ final class SharedAppender implements AutoCloseable {
         for (Append append : appends) {
             try {
                 append.afterWrite();
-            } catch (RuntimeException | OutOfMemoryError e) {
-                // No thread could be started for the group's next events. Its next append tries again.
-                LOG.error("a group's log could not be scheduled", e);
+            } catch (RejectedExecutionException e) {
+                LOG.warn("a group's log events were not handled, because the node is stopping", e);
             }
         }
         return true;

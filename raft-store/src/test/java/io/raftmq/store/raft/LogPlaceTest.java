@@ -1,7 +1,6 @@
 package io.raftmq.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -15,13 +14,13 @@ import com.lmax.disruptor.RingBuffer;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.local.LocalIoHandler;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.AppendBatch;
 import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.commitlog.Entries;
 import io.raftmq.store.commitlog.GroupView;
 import io.raftmq.store.commitlog.RecordingFaults;
 import io.raftmq.store.commitlog.SimulatedDisk;
 import io.raftmq.store.commitlog.api.CommitLogOptions;
-import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.write.HungDisk;
 import io.raftmq.store.commitlog.write.LogThreads;
 import io.raftmq.store.transport.JraftPatches;
@@ -51,6 +50,7 @@ class LogPlaceTest {
     private final RecordingFaults faults = new RecordingFaults();
     private final ManualIoEventLoop loop = new ManualIoEventLoop(Thread.currentThread(), LocalIoHandler.newFactory());
     private final Queue<Runnable> ownThread = new ConcurrentLinkedQueue<>();
+    private volatile boolean threadsStart = true;
     private CommitLog log;
     private SharedAppender appender;
 
@@ -60,7 +60,7 @@ class LogPlaceTest {
                 .withSegments(SEGMENT_BYTES, SEGMENT_BYTES)
                 .withLimits(8L * SEGMENT_BYTES, 0, 2);
         log = CommitLog.open(options, disk, new Random(2)::nextLong, LogThreads.real(), faults);
-        appender = SharedAppender.start(log);
+        appender = SharedAppender.start(log, faults);
     }
 
     @AfterEach
@@ -109,22 +109,21 @@ class LogPlaceTest {
     @Test
     void aGroupWaitsForDiskSpaceOnItsOwnThread() throws Exception {
         GroupView filler = log.view(new GroupId(2, 0));
-        assertThatThrownBy(() -> {
-                    for (long next = 1; next < 1_000; next++) {
-                        filler.appendEssential(Entries.run(next, next, 1, 30_000), false);
-                    }
-                })
-                .isInstanceOf(LogFullException.class);
+        filler.appendEssential(Entries.run(1, 100, 1, 30_000), false);
         Group group = new Group(1);
-        group.append(60_000);
-        loop.runNow();
-        Await.until("it has a thread", () -> !ownThread.isEmpty());
-        assertThat(group.results).isEmpty();
+        // Segments are allocated in the background, so the append that is refused first varies.
+        while (ownThread.isEmpty()) {
+            group.append(60_000);
+            loop.runNow();
+            Await.until("an outcome", () -> group.results.size() == group.lastIndex || !ownThread.isEmpty());
+        }
+        assertThat(group.view.lastIndex()).isEqualTo(group.lastIndex - 1);
+        assertThat(group.results).hasSize((int) group.lastIndex - 1);
 
         filler.truncatePrefix(filler.lastIndex() + 1);
         log.reclaim(0.5);
         ownThread.remove().run();
-        assertThat(group.results).containsExactly("stored 1");
+        assertThat(group.results).endsWith("stored " + group.lastIndex);
     }
 
     /** An entry whose fsync failed is in the log already, so appending it again would succeed without writing. */
@@ -153,6 +152,39 @@ class LogPlaceTest {
         Await.until("an outcome", () -> !group.results.isEmpty() || !ownThread.isEmpty());
         ownThread.forEach(Runnable::run);
         assertThat(group.results).containsExactly("stored 1");
+    }
+
+    @Test
+    void anEventIsHandledOnceAThreadCanBeStarted() throws Exception {
+        Group group = new Group(1);
+        threadsStart = false;
+        group.publish(null);
+        threadsStart = true;
+        Await.until("it has a thread", () -> loop.runNow() >= 0 && !ownThread.isEmpty());
+        ownThread.remove().run();
+        assertThat(group.results).containsExactly("other");
+    }
+
+    @Test
+    void anErrorOnTheSharedThreadIsFatal() {
+        appender.submit(new SharedAppender.Append() {
+            @Override
+            public void addTo(AppendBatch batch) {
+                throw new OutOfMemoryError("planted");
+            }
+
+            @Override
+            public void afterWrite() {}
+        });
+        appender.wake();
+        Await.until("the fault is reported", () -> !faults.fatal.isEmpty());
+    }
+
+    private void startThread(Runnable task) {
+        if (!threadsStart) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        ownThread.add(task);
     }
 
     /** A log ring with JRaft's events, whose handler appends as JRaft's does. */
@@ -185,7 +217,7 @@ class LogPlaceTest {
             ring = new RingBuffer<>(
                     events,
                     16,
-                    new LogPlace(storage, appender, ownThread::add, loop),
+                    new LogPlace(storage, appender, LogPlaceTest.this::startThread, loop),
                     (event, sequence, end) -> results.add(handle(((StableClosure) closure.get(event)).getEntries())),
                     this);
         }
