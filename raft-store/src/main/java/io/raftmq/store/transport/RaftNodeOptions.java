@@ -72,6 +72,8 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile Predicate<Message> copies = request -> false;
     private volatile long commitToldWithinMillis = COMMIT_TOLD_WITHIN_MILLIS;
 
+    private volatile boolean pacesRetries = true;
+
     public RaftNodeOptions(RaftTransport transport) {
         this.transport = transport;
         this.quiet = transport.hasNodeLiveness();
@@ -145,6 +147,15 @@ public final class RaftNodeOptions extends NodeOptions {
 
     long commitToldWithinMillis() {
         return commitToldWithinMillis;
+    }
+
+    /** Lets this group's retries pass those of all others ({@link RetryPace}). */
+    public void retryFirst() {
+        pacesRetries = false;
+    }
+
+    boolean pacesRetries() {
+        return pacesRetries;
     }
 
     /** Where entries of the leader that the node follows are taken in; {@code otherwise} if nobody told. */

@@ -16,6 +16,8 @@ import io.raftmq.store.transport.net.NodeNetwork;
 import io.raftmq.store.transport.net.Reply;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,6 +58,7 @@ public final class RaftTransport implements AutoCloseable {
     private final ScheduledThreadPoolExecutor clock;
     private final ScheduledFuture<?> housekeeping;
     private final PeerRequests peerRequests = new PeerRequests(this);
+    private final Map<NodeAddress, RetryPace> retryPaces = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftTransport(TransportOptions options, EventLoops eventLoops) {
@@ -171,7 +174,10 @@ public final class RaftTransport implements AutoCloseable {
     }
 
     private void closeIdleLinks() {
-        network.closeIdle(IDLE_NANOS).forEach(liveness::forget);
+        for (NodeAddress peer : network.closeIdle(IDLE_NANOS)) {
+            liveness.forget(peer);
+            retryPaces.remove(peer);
+        }
     }
 
     /** Runs {@code task} on the urgent lane after a while, unless the transport is closed by then. */
@@ -183,9 +189,20 @@ public final class RaftTransport implements AutoCloseable {
         }
     }
 
-    /** How soon a failed request to {@code peer} is worth another try, milliseconds. */
-    long retryMillis(Endpoint peer) {
-        return network.isDown(new NodeAddress(peer.getIp(), peer.getPort())) ? RETRY_DOWN_MILLIS : RETRY_MILLIS;
+    /**
+     * How soon a failed request to {@code peer} is tried again, milliseconds.
+     *
+     * @param paced whether the retry queues behind those of other groups
+     */
+    long retryMillis(Endpoint peer, boolean paced) {
+        NodeAddress address = new NodeAddress(peer.getIp(), peer.getPort());
+        long least = network.isDown(address) ? RETRY_DOWN_MILLIS : RETRY_MILLIS;
+        long now = System.nanoTime();
+        return paced
+                ? retryPaces
+                        .computeIfAbsent(address, first -> new RetryPace(now))
+                        .reserve(least, now)
+                : least;
     }
 
     void groupStopping(String group) {

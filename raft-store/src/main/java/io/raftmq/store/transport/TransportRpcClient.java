@@ -237,7 +237,7 @@ final class TransportRpcClient implements RpcClient {
      * Entries are answered in any order, and JRaft handles the answers in the order of the requests: a success may be what it
      * waited for to handle a failure that came before.
      */
-    private static void complete(
+    private void complete(
             RaftTransport to,
             Endpoint endpoint,
             Object request,
@@ -246,7 +246,10 @@ final class TransportRpcClient implements RpcClient {
             @Nullable Throwable failure) {
         boolean maybeFailed = request instanceof AppendEntriesRequest append && !MessageType.isHeartbeat(append);
         if (failure != null || response instanceof ErrorResponse || maybeFailed) {
-            RetryScheduler.handleFailure(to.retryMillis(endpoint), () -> callback.complete(response, failure));
+            RaftNodeOptions node = options;
+            boolean paced = node == null || node.pacesRetries();
+            RetryScheduler.handleFailure(
+                    () -> to.retryMillis(endpoint, paced), () -> callback.complete(response, failure));
         } else {
             callback.complete(response, null);
         }

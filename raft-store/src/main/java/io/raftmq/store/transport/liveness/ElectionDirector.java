@@ -45,6 +45,9 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final ScheduledThreadPoolExecutor clock;
     // On the clock's thread:
     private final ElectionTurns turns = new ElectionTurns();
+    /** For replicas that seem to have no quorum. They try, for that may be wrong, but take no turn from the others. */
+    private final ElectionTurns hopelessTurns = new ElectionTurns();
+
     private boolean passing;
 
     /**
@@ -155,9 +158,11 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         long now = System.nanoTime();
         List<ReplicaElections> routine = new ArrayList<>();
         for (ReplicaElections replica : replicas.values()) {
-            if (replica.seemsUnwell()) {
+            boolean unwell = replica.seemsUnwell();
+            // While a peer is down that is true of every leader, and each was reviewed when the peer became suspect.
+            if (unwell && !replica.isLeader()) {
                 onWorker(() -> review(replica));
-            } else if (replica.needsLook(now)) {
+            } else if (unwell || replica.needsLook(now)) {
                 routine.add(replica);
             }
         }
@@ -219,12 +224,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void giveTurn(Candidacy candidacy, int place) {
-        if (candidacy.replica.seemsHopeless()) {
-            // It asks nobody who could answer, so it takes no turn from others; but it tries, for it may be wrong.
-            candidacy.turnComes(true);
-            return;
-        }
-        turns.ask(candidacy, place);
+        (candidacy.replica.seemsHopeless() ? hopelessTurns : turns).ask(candidacy, place);
         if (!passing) {
             passTurns();
         }
@@ -234,8 +234,9 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         passing = true;
         try {
             turns.pass(System.nanoTime());
+            hopelessTurns.pass(System.nanoTime());
         } finally {
-            passing = turns.isAnyoneWaiting();
+            passing = turns.isAnyoneWaiting() || hopelessTurns.isAnyoneWaiting();
             if (passing) {
                 after(TURNS_MILLIS, this::passTurns);
             }

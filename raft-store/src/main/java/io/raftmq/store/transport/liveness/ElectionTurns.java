@@ -38,13 +38,24 @@ final class ElectionTurns {
 
     private record Waiting(Candidate candidate, int place, long number) {}
 
-    private record UnderWay(Candidate candidate, long sinceNanos) {
+    private static final class UnderWay {
+        private final Candidate candidate;
+        private final long sinceNanos;
+        /** When its vote times out, JRaft starts another pre-vote by itself. That still counts against the limit. */
+        private boolean askedForVotes;
+
+        UnderWay(Candidate candidate, long sinceNanos) {
+            this.candidate = candidate;
+            this.sinceNanos = sinceNanos;
+        }
+
         boolean isOver(long nowNanos) {
+            askedForVotes |= candidate.isAskingForVotes();
             long elapsed = nowNanos - sinceNanos;
             return candidate.isSettled()
                     || candidate.isRefused()
                     || elapsed >= LONGEST_NANOS
-                    || (elapsed >= ANSWERED_NANOS && !candidate.isAskingForVotes());
+                    || (elapsed >= ANSWERED_NANOS && !askedForVotes);
         }
     }
 

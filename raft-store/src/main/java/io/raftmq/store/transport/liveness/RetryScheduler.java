@@ -3,6 +3,7 @@ package io.raftmq.store.transport.liveness;
 import com.alipay.sofa.jraft.core.Scheduler;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * retry, and comes sooner.
  */
 public final class RetryScheduler implements Scheduler {
-    private static final ThreadLocal<@Nullable Long> RETRY_MILLIS = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable LongSupplier> RETRY_MILLIS = new ThreadLocal<>();
 
     private final Scheduler scheduler;
 
@@ -19,8 +20,12 @@ public final class RetryScheduler implements Scheduler {
         this.scheduler = scheduler;
     }
 
-    /** Runs what handles a failed request; what it schedules on this thread comes after {@code retryMillis} at the latest. */
-    public static void handleFailure(long retryMillis, Runnable handler) {
+    /**
+     * Runs what handles a failed request; what it schedules on this thread comes after {@code retryMillis} at the latest.
+     *
+     * @param retryMillis asked once for each task that is scheduled
+     */
+    public static void handleFailure(LongSupplier retryMillis, Runnable handler) {
         RETRY_MILLIS.set(retryMillis);
         try {
             handler.run();
@@ -31,8 +36,9 @@ public final class RetryScheduler implements Scheduler {
 
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-        Long retry = RETRY_MILLIS.get();
-        return retry == null || unit.toMillis(delay) <= retry
+        LongSupplier retryMillis = RETRY_MILLIS.get();
+        long retry = retryMillis == null ? Long.MAX_VALUE : retryMillis.getAsLong();
+        return unit.toMillis(delay) <= retry
                 ? scheduler.schedule(command, delay, unit)
                 : scheduler.schedule(command, retry, TimeUnit.MILLISECONDS);
     }

@@ -74,6 +74,20 @@ class ElectionTurnsTest {
     }
 
     @Test
+    void aCandidateWhoseVoteTimedOutKeepsItsTurnWhileItTriesAgain() {
+        List<Replica> slow = ask(ElectionTurns.AT_ONCE, 0);
+        ask(1, 0);
+        turns.pass(0);
+        slow.forEach(replica -> replica.askingForVotes = true);
+        turns.pass(1);
+        slow.forEach(replica -> replica.askingForVotes = false);
+        turns.pass(ElectionTurns.LONGEST_NANOS - 1);
+        assertThat(stood).isEqualTo(slow);
+        turns.pass(ElectionTurns.LONGEST_NANOS);
+        assertThat(turns.isAnyoneWaiting()).isFalse();
+    }
+
+    @Test
     void whoIsRefusedMakesRoomAtOnce() {
         List<Replica> refused = ask(ElectionTurns.AT_ONCE, 0);
         List<Replica> next = ask(1, 1);

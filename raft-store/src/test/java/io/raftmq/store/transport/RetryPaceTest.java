@@ -1,0 +1,23 @@
+package io.raftmq.store.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RetryPaceTest {
+    private final RetryPace pace = new RetryPace(0);
+
+    @Test
+    void fewRetriesKeepTheirIntervalAndThousandsAreSpaced() {
+        List<Long> waits =
+                Stream.generate(() -> pace.reserve(100, 0)).limit(10_000).toList();
+        assertThat(waits.subList(0, 200)).containsOnly(100L);
+        assertThat(waits.get(1_999)).isEqualTo(1_000);
+        assertThat(waits.get(9_999)).isEqualTo(5_000);
+
+        assertThat(pace.reserve(100, TimeUnit.SECONDS.toNanos(5))).isEqualTo(100);
+    }
+}
