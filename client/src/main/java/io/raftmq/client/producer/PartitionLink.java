@@ -120,6 +120,11 @@ final class PartitionLink {
         return routes.weighed(failure);
     }
 
+    /** See {@link Routes#paced}. */
+    Duration paced(Duration backoff) {
+        return routes.paced(backoff);
+    }
+
     /** Learns from a failure: whether another leader is known by now. */
     boolean heal(Target target, RequestException failure) {
         return routes.heal(topic, partition, target.leader(), failure);

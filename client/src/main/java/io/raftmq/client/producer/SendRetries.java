@@ -53,7 +53,7 @@ final class SendRetries {
     Duration pause(RequestException failure) {
         Duration pause = backoff.next(failure, healed);
         healed = false;
-        return pause;
+        return link.paced(pause);
     }
 
     boolean isLongLeaderless(long nowNanos) {

@@ -15,13 +15,16 @@ final class Depositions {
     /** A route takes the place of another one. */
     void note(TopicRoute older, TopicRoute newer, Nodes nodes, long nowNanos) {
         for (int i = 0; i < older.partitions().size(); i++) {
-            int before = older.leader(i);
-            int after = newer.leader(i);
-            if (after != before && after != TopicRoute.NO_LEADER) {
-                Endpoint deposed = nodes.endpoint(before);
-                if (deposed != null) {
-                    lastNanos.put(deposed, nowNanos);
-                }
+            note(older.leader(i), newer.leader(i), nodes, nowNanos);
+        }
+    }
+
+    /** One partition's leader was node {@code before}, and is node {@code after} now. */
+    void note(int before, int after, Nodes nodes, long nowNanos) {
+        if (after != before && after != TopicRoute.NO_LEADER) {
+            Endpoint deposed = nodes.endpoint(before);
+            if (deposed != null) {
+                lastNanos.put(deposed, nowNanos);
             }
         }
     }

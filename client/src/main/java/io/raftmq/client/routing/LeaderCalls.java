@@ -179,7 +179,7 @@ public final class LeaderCalls {
             boolean healed = again && asked != null && routes.heal(ask.topic(), ask.partition(), asked, failure);
             Duration pause = backoff.next(failure, healed);
             if (again) {
-                tryAgain(failure, pause);
+                tryAgain(failure, routes.paced(pause));
             } else {
                 fail(failure);
             }

@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,13 +36,18 @@ public final class Routes {
     /** How often consumers ask whether their topics have appeared, grown or gone. */
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+    /** A response costs its node time for each partition, so refreshes are this far apart for each full hundred. */
+    private static final long REFRESH_APART_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
     private final Connections connections;
     private final Nodes nodes;
     private final long maxAgeNanos;
     private final ConcurrentHashMap<String, TopicRoute> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
     private final Depositions depositions = new Depositions();
+    private final RetryPace retries = new RetryPace(System.nanoTime());
     private @Nullable CompletableFuture<?> refresh;
+    private long refreshApartNanos;
     /** When each watched topic was last asked for. */
     private final Map<String, Long> watchedNanos = new HashMap<>();
     /** Every known node is down or belongs to another cluster, and at least one does. */
@@ -169,17 +175,26 @@ public final class Routes {
         return RequestException.result(ErrorCode.UNKNOWN_TOPIC.id(), "there is no topic " + topic);
     }
 
-    /** Asks for all routes in use again, unless that is under way. */
+    /** Asks for all routes in use again, unless that is in flight or, with many partitions, has just been done. */
     public synchronized void refresh() {
-        if (refresh != null && !refresh.isDone()) {
+        if (!mayRefresh()) {
             return;
         }
+        refreshApartNanos = topics.values().stream()
+                        .mapToLong(route -> route.partitions().size())
+                        .sum()
+                / 100
+                * REFRESH_APART_NANOS;
         refresh = refresh(List.copyOf(topics.keySet())).thenRun(() -> refreshedNanos = System.nanoTime());
+    }
+
+    private synchronized boolean mayRefresh() {
+        return refresh == null || (refresh.isDone() && System.nanoTime() - refreshedNanos >= refreshApartNanos);
     }
 
     /** The same, of another node than the last one, which may have heard more. */
     public synchronized void refreshElsewhere() {
-        if (refresh == null || refresh.isDone()) {
+        if (mayRefresh()) {
             nodes.askAnotherAlive(nodes.any());
             refresh();
         }
@@ -278,8 +293,7 @@ public final class Routes {
         LeaderHint hint = failure.leader();
         if (hint != null && hint.getNodeId() >= 0) {
             nodes.learn(hint);
-            topics.computeIfPresent(
-                    topic, (name, route) -> replaced(route, orElse(route.with(partition, hint), route)));
+            topics.computeIfPresent(topic, (name, route) -> hinted(route, partition, hint));
         }
         TopicRoute known = topics.get(topic);
         Endpoint leader = known == null ? null : leader(known, partition);
@@ -297,12 +311,22 @@ public final class Routes {
         return false;
     }
 
+    /** Lengthens a backoff while hundreds of this client's requests wait for a leader. A retry to a new leader does not wait. */
+    public Duration paced(Duration backoff) {
+        return backoff.isZero() ? backoff : retries.reserve(backoff, System.nanoTime());
+    }
+
     private TopicRoute replaced(TopicRoute older, TopicRoute newer) {
         depositions.note(older, newer, nodes, System.nanoTime());
         return newer;
     }
 
-    private static TopicRoute orElse(@Nullable TopicRoute changed, TopicRoute route) {
-        return changed != null ? changed : route;
+    private TopicRoute hinted(TopicRoute route, int partition, LeaderHint hint) {
+        TopicRoute changed = route.with(partition, hint);
+        if (changed == null) {
+            return route;
+        }
+        depositions.note(route.leader(partition), hint.getNodeId(), nodes, System.nanoTime());
+        return changed;
     }
 }

@@ -42,7 +42,7 @@ public record TopicRoute(String name, long uid, int firstPartitions, int maxMess
                 info.getUid(),
                 info.getFirstPartitions(),
                 largest > 0 ? largest : Integer.MAX_VALUE,
-                List.copyOf(leaders));
+                ChunkedList.copyOf(leaders));
     }
 
     /** Node id of the leader, or {@link #NO_LEADER}. */
@@ -78,12 +78,11 @@ public record TopicRoute(String name, long uid, int firstPartitions, int maxMess
             }
         }
         older.partitions.stream().skip(merged.size()).forEachOrdered(merged::add); // a topic never shrinks
-        return new TopicRoute(name, uid, firstPartitions, maxMessageBytes, List.copyOf(merged));
+        return new TopicRoute(name, uid, firstPartitions, maxMessageBytes, ChunkedList.copyOf(merged));
     }
 
     private TopicRoute replaced(int partition, Leader leader) {
-        List<Leader> changed = new ArrayList<>(partitions);
-        changed.set(partition, leader);
-        return new TopicRoute(name, uid, firstPartitions, maxMessageBytes, List.copyOf(changed));
+        List<Leader> changed = ChunkedList.copyOf(partitions).with(partition, leader);
+        return new TopicRoute(name, uid, firstPartitions, maxMessageBytes, changed);
     }
 }
