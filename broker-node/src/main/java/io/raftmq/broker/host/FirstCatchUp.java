@@ -4,8 +4,10 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ final class FirstCatchUp {
     private final long startNanos;
     private final Map<GroupId, RaftGroup> behind = new ConcurrentHashMap<>();
     private final Set<GroupId> asked = ConcurrentHashMap.newKeySet();
+    /** Not asked yet since the last look. */
+    private final Queue<RaftGroup> toAsk = new ConcurrentLinkedQueue<>();
+
     private volatile boolean begun;
 
     FirstCatchUp(LongSupplier monotonicNanos) {
@@ -66,16 +71,32 @@ final class FirstCatchUp {
                     PATIENCE.toMinutes());
             behind.clear();
         }
-        behind.values().forEach(this::ask);
+        toAsk.clear();
+        toAsk.addAll(behind.values());
+        askMore();
+    }
+
+    /** Also called for each success, so that the pace is that of the leaders and not that of the looks. */
+    private void askMore() {
+        while (asked.size() < ASKED_AT_ONCE) {
+            RaftGroup next = toAsk.poll();
+            if (next == null) {
+                return;
+            }
+            ask(next);
+        }
     }
 
     private void ask(RaftGroup group) {
-        if (asked.size() < ASKED_AT_ONCE && asked.add(group.id())) {
+        if (behind.containsKey(group.id()) && asked.add(group.id())) {
             group.catchUp().whenComplete((done, failure) -> {
                 if (failure == null) {
                     behind.remove(group.id());
                 }
                 asked.remove(group.id());
+                if (failure == null) {
+                    askMore();
+                }
             });
         }
     }

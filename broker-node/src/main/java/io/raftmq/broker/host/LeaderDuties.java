@@ -12,6 +12,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
  * host's thread.
  */
 final class LeaderDuties {
-    private static final int TRANSFERS_A_ROUND = 10;
+
     private static final long TRANSFER_LAG = 1_000;
 
     private final int nodeId;
@@ -34,6 +35,7 @@ final class LeaderDuties {
     private final EndsOfOldest oldest;
     private final LongSupplier monotonicNanos;
     private final LeadAttempts attempts = new LeadAttempts();
+    private final TransferRound round = new TransferRound();
 
     /** See {@link io.raftmq.store.raft.RaftStore#endsOfOldest}. */
     interface EndsOfOldest {
@@ -90,12 +92,19 @@ final class LeaderDuties {
         }
     }
 
-    /** Hands some partitions to their preferred leaders; the others follow in later rounds. */
-    void balance(MetadataImage image) {
+    /**
+     * Hands some partitions to their preferred leaders; the others follow in later rounds.
+     *
+     * @return whether more may be due soon: the round was full, or the last one is not over
+     */
+    boolean balance(MetadataImage image) {
         attempts.forget(id -> partitions.get(id) == null);
         long now = monotonicNanos.getAsLong();
-        int begun = 0;
-        for (LeaderBalance.Transfer transfer : LeaderBalance.transfers(image, nodeId)) {
+        List<LeaderBalance.Transfer> due = LeaderBalance.transfers(image, nodeId);
+        if (!round.tryBegin(due.stream().map(LeaderBalance.Transfer::group), now)) {
+            return true;
+        }
+        for (LeaderBalance.Transfer transfer : due) {
             PartitionRuntime runtime = partitions.get(transfer.group());
             RaftGroup group = runtime == null ? null : runtime.group();
             if (runtime != null
@@ -105,12 +114,13 @@ final class LeaderDuties {
                     && group.hasSteadyDisk(transfer.to())
                     && attempts.begin(transfer.group(), runtime.status().servingTerm(), transfer.registration(), now)) {
                 runtime.handOver(transfer.to());
-                begun++;
+                round.add(transfer.group());
             }
-            if (begun == TRANSFERS_A_ROUND) {
-                return;
+            if (round.isFull()) {
+                return true;
             }
         }
+        return false;
     }
 
     /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */

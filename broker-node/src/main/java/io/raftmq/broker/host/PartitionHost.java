@@ -24,9 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -47,6 +46,9 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private static final Duration EXPIRE_EVERY = Duration.ofMillis(500);
     private static final Duration BALANCE_EVERY = Duration.ofSeconds(2);
+    /** While more transfers are due than one round begins, as after a restart of a node with thousands of partitions. */
+    private static final Duration BALANCE_AGAIN = Duration.ofMillis(50);
+
     private static final Duration ATTEND_FAILURES_EVERY = Duration.ofSeconds(1);
     private static final Duration LOOK_AT_DISK_EVERY = Duration.ofMillis(500);
     /** May be sooner than a trim takes to show in the log: told again, the same is let go of once. */
@@ -67,8 +69,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final ReplicaLimit limit;
     private final Supplier<MetadataImage> image;
     private final LongSupplier epoch;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            new io.netty.util.concurrent.DefaultThreadFactory("partition-host", true));
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, new io.netty.util.concurrent.DefaultThreadFactory("partition-host", true));
     /** Groups whose leadership or membership changed since they were last attended to. */
     private final Set<GroupId> changed = ConcurrentHashMap.newKeySet();
 
@@ -128,7 +130,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         });
         every(ATTEND_EVERY, this::attend);
         every(EXPIRE_EVERY, () -> partitions.all().forEach(PartitionRuntime::expireTransactions));
-        every(BALANCE_EVERY, () -> ifCurrent(() -> duties.balance(image.get())));
+        after(BALANCE_EVERY.toNanos(), this::balance);
         every(ATTEND_FAILURES_EVERY, () -> partitions.all().forEach(PartitionRuntime::attendFailures));
         every(LOOK_AT_DISK_EVERY, disk::look);
         every(RELIEVE_DISK_EVERY, () -> {
@@ -222,6 +224,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     public void close() {
         closing = true;
         store.waitNoMore();
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.shutdown();
         try {
             if (!thread.awaitTermination(30, TimeUnit.SECONDS)) {
@@ -246,6 +249,15 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 firstCatchUp.look(running());
             }
         });
+    }
+
+    private void balance() {
+        boolean more = false;
+        try {
+            more = isCurrent() && duties.balance(image.get());
+        } finally {
+            after((more ? BALANCE_AGAIN : BALANCE_EVERY).toNanos(), this::balance);
+        }
     }
 
     private Set<RaftGroup> running() {
@@ -436,14 +448,18 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     /** Runs what a leader does to its groups only once this node's own registration is in the image: an older one may be wrong. */
     private void ifCurrent(Runnable duty) {
+        if (isCurrent()) {
+            duty.run();
+        }
+    }
+
+    private boolean isCurrent() {
         long registered = epoch.getAsLong();
-        if (registered > 0
+        return registered > 0
                 && image.get()
                         .node(nodeId)
                         .map(node -> node.epoch() == registered)
-                        .orElse(false)) {
-            duty.run();
-        }
+                        .orElse(false);
     }
 
     private void every(Duration period, Runnable duty) {

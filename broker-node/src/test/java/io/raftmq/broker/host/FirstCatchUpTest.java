@@ -3,11 +3,14 @@ package io.raftmq.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.runtime.FakeGroup;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.RaftGroup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +36,28 @@ class FirstCatchUpTest {
         assertThat(catchUp.isOver()).isFalse();
         replica.caughtUp.complete(null);
         assertThat(catchUp.behind()).isZero();
+        assertThat(catchUp.isOver()).isTrue();
+    }
+
+    @Test
+    void eachSuccessAsksTheNextReplicaAndAFailureWaitsForTheNextLook() {
+        List<FakeGroup> many = Stream.generate(FakeGroup::new).limit(250).toList();
+        for (int i = 0; i < many.size(); i++) {
+            many.get(i).id = new GroupId(1, i);
+            many.get(i).leads = false;
+            many.get(i).caughtUp = new CompletableFuture<>();
+        }
+        catchUp.look(Set.copyOf(many));
+        assertThat(many)
+                .filteredOn(each -> each.caughtUp.getNumberOfDependents() > 0)
+                .hasSize(100);
+
+        many.get(0).caughtUp.completeExceptionally(new IllegalStateException("no leader"));
+        many.forEach(each -> each.caughtUp.complete(null));
+        assertThat(catchUp.behind()).isEqualTo(1);
+
+        many.get(0).caughtUp = CompletableFuture.completedFuture(null);
+        catchUp.look(Set.copyOf(many));
         assertThat(catchUp.isOver()).isTrue();
     }
 

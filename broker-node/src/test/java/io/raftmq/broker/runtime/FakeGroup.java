@@ -44,6 +44,7 @@ public final class FakeGroup implements RaftGroup {
     public Membership membership = new Membership(Set.of(SELF), Set.of());
     public boolean membershipSettled = true;
     public boolean leads = true;
+    public GroupId id = new GroupId(1, 0);
     /** What who asks whether the replica has caught up is given. */
     public CompletableFuture<Void> caughtUp = CompletableFuture.failedFuture(new NotLeaderException("planted"));
 
@@ -96,7 +97,7 @@ public final class FakeGroup implements RaftGroup {
 
     @Override
     public GroupId id() {
-        return new GroupId(1, 0);
+        return id;
     }
 
     @Override

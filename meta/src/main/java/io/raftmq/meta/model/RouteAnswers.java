@@ -7,7 +7,10 @@ import io.raftmq.client.wire.proto.PartitionInfo;
 import io.raftmq.client.wire.proto.TopicInfo;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -96,8 +99,10 @@ public final class RouteAnswers {
                 .setUid(topic.uid())
                 .setSettings(settings(topic.config()))
                 .setFirstPartitions(topic.firstPartitions());
+        Map<PeerAddress, Optional<Node>> nodesAt = new HashMap<>();
         image.partitionsOf(topic)
-                .forEach(partition -> info.addPartitions(partition(image, partition, heard.apply(partition.id()))));
+                .forEach(partition ->
+                        info.addPartitions(partition(image, partition, heard.apply(partition.id()), nodesAt)));
         return info.build();
     }
 
@@ -113,11 +118,15 @@ public final class RouteAnswers {
                 .build();
     }
 
-    private static PartitionInfo partition(MetadataImage image, Partition partition, @Nullable LeaderHeard heard) {
+    private static PartitionInfo partition(
+            MetadataImage image,
+            Partition partition,
+            @Nullable LeaderHeard heard,
+            Map<PeerAddress, Optional<Node>> nodesAt) {
         // Who is heard leads, also if the metadata leader does not hear it, and so takes it for dead.
         LeaderHeard now = heard != null && heard.term() >= partition.term() ? heard : null;
         Optional<Node> leader = now != null
-                ? image.nodeAt(now.leader())
+                ? nodesAt.computeIfAbsent(now.leader(), image::nodeAt)
                 : image.node(partition.leader()).filter(Node::alive);
         PartitionInfo.Builder info = PartitionInfo.newBuilder()
                 .setPartition(partition.id().partition())
