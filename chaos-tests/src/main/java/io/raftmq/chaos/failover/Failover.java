@@ -37,14 +37,7 @@ public final class Failover implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "Send rate in msg/s; default 1000")
     private int rate = 1_000;
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            description = {
-                "Partition count; default 3. Each partition gets a message every N/rate seconds, the"
-                        + " shortest measurable gap",
-                "than"
-            })
+    @Option(names = "--partitions", paramLabel = "N", description = "Partition count; default 3")
     private int partitions = 3;
 
     @Option(

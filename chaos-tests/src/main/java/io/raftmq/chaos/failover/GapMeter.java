@@ -25,8 +25,9 @@ final class GapMeter {
         newestSentNanos[partition] = Math.max(newestSentNanos[partition], sent);
     }
 
-    /** Forgets the gaps so far; the one that is open counts from its beginning. */
-    synchronized void begin() {
+    /** Forgets the gaps so far. An open one counts from now: until now it was only the interval between two sends. */
+    synchronized void begin(long now) {
+        Arrays.fill(lastNanos, now);
         Arrays.fill(longestNanos, 0);
     }
 

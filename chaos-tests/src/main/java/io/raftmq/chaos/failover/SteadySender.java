@@ -51,7 +51,8 @@ final class SteadySender implements AutoCloseable {
         }
     }
 
-    private void sendOne(int partition) {
+    /** Sends one message now, out of turn. */
+    void sendOne(int partition) {
         room.acquireUninterruptibly();
         Message message = Message.builder(topic)
                 .body("a message of some dozens of bytes, as events and commands are")

@@ -11,12 +11,12 @@ class GapMeterTest {
     private final GapMeter meter = new GapMeter(2, 100);
 
     @Test
-    void theGapThatIsOpenWhenItBeginsCountsWhole() {
+    void theGapThatIsOpenCountsFromTheBeginning() {
         meter.acked(0, 109, 110);
-        meter.begin();
+        meter.begin(120);
         meter.acked(0, 149, 150);
         meter.acked(0, 159, 160);
-        assertThat(meter.longestNanos(Set.of(0))).isEqualTo(40);
+        assertThat(meter.longestNanos(Set.of(0))).isEqualTo(30);
     }
 
     @Test
@@ -30,7 +30,7 @@ class GapMeterTest {
     @Test
     void whatWasBeforeIsForgotten() {
         meter.acked(0, 189, 190);
-        meter.begin();
+        meter.begin(190);
         meter.acked(0, 194, 195);
         assertThat(meter.longestNanos(Set.of(0))).isEqualTo(5);
     }
