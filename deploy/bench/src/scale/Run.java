@@ -1,0 +1,192 @@
+package scale;
+
+import static scale.ScaleBench.print;
+
+import io.raftmq.client.TopicDescription.Partition;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** All phases for one partition count, on a new cluster. */
+final class Run {
+    private static final Predicate<Partition> NONE = partition -> false;
+
+    private final Nodes nodes;
+    private final int count;
+    private final Duration timeout;
+    private final Partitions partitions;
+    /** A description costs its node time for each partition. */
+    private final long pollMillis;
+
+    private List<Partition> before = List.of();
+    private long needlessElections;
+
+    /** @param needlessElections partitions that changed their term in a phase that gave them no reason to */
+    record Result(
+            int count, double idleCores, double failoverSeconds, double restartSeconds, long needlessElections, boolean trimmed) {}
+
+    private interface Work {
+        void run() throws Exception;
+    }
+
+    Run(Nodes nodes, int count, int topics, Duration timeout) {
+        this.nodes = nodes;
+        this.count = count;
+        this.timeout = timeout;
+        this.pollMillis = Math.max(100, count / 10);
+        this.partitions = new Partitions(nodes.bootstrap(), count, topics, timeout);
+    }
+
+    Result measure(int idleSeconds) throws Exception {
+        int victim = partitions.metadataLeader();
+        int observed = victim % Nodes.IDS.size() + 1;
+        Nodes.Footprint empty = nodes.footprint(observed);
+        print("%-46s %8s %10s %9s", "phase", "seconds", "elections", "needless");
+        phase("create, until all have a leader", NONE, () -> {
+            partitions.create();
+            await(pollMillis,  () -> partitions.describe().stream().allMatch(each -> each.leader() > 0));
+        });
+        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+        phase("write to each", NONE, partitions::write);
+        phase("read each", NONE, partitions::read);
+
+        double[] idleCpu = new double[1];
+        phase("idle", NONE, timeout.plusSeconds(idleSeconds), () -> {
+            Thread.sleep(3_000); // the last long polls end
+            double began = nodes.cpuSeconds();
+            Thread.sleep(idleSeconds * 1_000L);
+            idleCpu[0] = nodes.cpuSeconds() - began;
+        });
+        print("  all nodes together used %.3f cores", idleCpu[0] / idleSeconds);
+
+        double failover = phase("kill node " + victim + ", until each acknowledges a write", each -> each.leader() == victim, () -> {
+            nodes.cluster("kill", "" + victim);
+            partitions.write();
+        });
+        double restart = phase("restart it, until it is ready", NONE, () -> nodes.cluster("restart", "" + victim));
+        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+        phase("read each", NONE, partitions::read);
+        boolean trimmed = trim();
+
+        footprint(empty, nodes.footprint(observed));
+        partitions.close();
+        return new Result(count, idleCpu[0] / idleSeconds, failover, restart, needlessElections, trimmed);
+    }
+
+    private static boolean isDisplaced(Partition partition) {
+        return partition.leader() != partition.replicas().get(0);
+    }
+
+    /** A transfer that failed is repeated only after five minutes, so this also ends when there is no more progress. */
+    private void awaitPreferredLeaders() throws Exception {
+        long fewest = Long.MAX_VALUE;
+        long progressNanos = System.nanoTime();
+        while (System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(8)) {
+            long displaced = partitions.describe().stream().filter(Run::isDisplaced).count();
+            if (displaced == 0) {
+                return;
+            }
+            if (displaced < fewest) {
+                fewest = displaced;
+                progressNanos = System.nanoTime();
+            }
+            Thread.sleep(pollMillis);
+        }
+        print("  no progress for 8 s; %,d partitions keep another leader for now", fewest);
+    }
+
+    /**
+     * Returns whether every partition became empty, and each log shrank by at least half of what the messages took. Not by all: live
+     * bytes are an estimate in which the entry that remains of a partition counts with the average size of its entries.
+     */
+    private boolean trim() throws Exception {
+        double[] logsBefore = logBytes();
+        boolean[] trimmed = new boolean[1];
+        phase("retention, until all logs are trimmed", NONE, timeout.multipliedBy(2), () -> {
+            long deadline = System.nanoTime() + timeout.toNanos();
+            partitions.retainFor(Duration.ofSeconds(1));
+            while (!trimmed[0] && System.nanoTime() - deadline < 0) {
+                Thread.sleep(2_000);
+                double[] now = logBytes();
+                trimmed[0] = IntStream.range(0, now.length).allMatch(i -> logsBefore[i] - now[i] > partitions.bytes() / 2.0)
+                        && partitions.countEmpty() == count;
+            }
+        });
+        double[] after = logBytes();
+        print("  %,d partitions are empty", partitions.countEmpty());
+        for (int i = 0; i < after.length; i++) {
+            print("  node %d's live log went from %,.0f to %,.0f bytes", Nodes.IDS.get(i), logsBefore[i], after[i]);
+        }
+        return trimmed[0];
+    }
+
+    private double[] logBytes() throws Exception {
+        double[] bytes = new double[Nodes.IDS.size()];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = nodes.metric(Nodes.IDS.get(i), "raftmq_log_live_bytes");
+        }
+        return bytes;
+    }
+
+    private void footprint(Nodes.Footprint empty, Nodes.Footprint full) {
+        print("%-26s %14s %14s %14s", "a node that kept running", "empty", "at the end", "per replica");
+        row("live heap, KiB", empty.heapKib(), full.heapKib());
+        row("resident memory, KiB", empty.rssKib(), full.rssKib());
+        row("threads", empty.threads(), full.threads());
+        row("file descriptors", empty.files(), full.files());
+    }
+
+    private void row(String name, double empty, double full) {
+        print("%-26s %,14.0f %,14.0f %14.3f", name, empty, full, (full - empty) / count);
+    }
+
+    private double phase(String name, Predicate<Partition> mayElect, Work work) throws Exception {
+        return phase(name, mayElect, timeout, work);
+    }
+
+    /**
+     * Runs a phase, and prints its time and by how much the partitions' terms grew.
+     *
+     * @param mayElect given a partition as it was before the phase, whether the phase is a reason for an election; a
+     *     transfer to the preferred leader always is one
+     * @return seconds
+     */
+    private double phase(String name, Predicate<Partition> mayElect, Duration limit, Work work) throws Exception {
+        FutureTask<Double> task = new FutureTask<>(() -> {
+            long began = System.nanoTime();
+            work.run();
+            return (System.nanoTime() - began) / 1e9;
+        });
+        new Thread(task, "phase").start();
+        double seconds;
+        try {
+            seconds = task.get(limit.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new TimeoutException("\"" + name + "\" did not end within " + limit.toSeconds() + " s; goal MISSED");
+        }
+        List<Partition> after = partitions.describe();
+        long elections = 0;
+        long needless = 0;
+        for (int i = 0; i < after.size(); i++) {
+            long terms = after.get(i).leaderTerm() - (before.isEmpty() ? 0 : before.get(i).leaderTerm());
+            elections += terms;
+            boolean due = before.isEmpty() || mayElect.or(Run::isDisplaced).test(before.get(i));
+            needless += terms > 0 && !due ? 1 : 0;
+        }
+        before = after;
+        needlessElections += needless;
+        print("%-46s %8.1f %,10d %,9d", name, seconds, elections, needless);
+        return seconds;
+    }
+
+    private static void await(long pauseMillis, Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            Thread.sleep(pauseMillis);
+        }
+    }
+}
