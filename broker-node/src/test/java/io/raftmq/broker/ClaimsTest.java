@@ -100,6 +100,41 @@ class ClaimsTest {
     }
 
     @Test
+    void pipelinedClaimsProcessEachKeyOnceAcrossALeaderChange() throws Exception {
+        long uid = cluster.createTopic("orders", 2);
+        int keys = 1_000;
+        try (Producer producer = client.producer()) {
+            for (int i = 0; i < 2 * keys; i++) {
+                producer.sendAsync(Message.builder("orders")
+                        .key("order-" + i % keys)
+                        .body("copy")
+                        .build());
+            }
+        }
+        Map<String, Integer> processed = new ConcurrentHashMap<>();
+        MessageListener listener = client.claims()
+                .idempotent(IdempotentOptions.byKey("billing").withLease(Duration.ofSeconds(5)), message -> {
+                    processed.merge(message.keys().get(0), 1, Integer::sum);
+                    return ConsumeResult.SUCCESS;
+                });
+        PushConsumerOptions options = PushConsumerOptions.builder("billing")
+                .subscribe("orders")
+                .startFrom(StartFrom.earliest())
+                .lease(Duration.ofSeconds(15))
+                .retryDelays(List.of(Duration.ofMillis(200)))
+                .build();
+        try (PushConsumer one = client.pushConsumer(options, listener);
+                PushConsumer two = client.pushConsumer(options, listener)) {
+            one.start();
+            two.start();
+            Nodes.await("under way", () -> processed.size() > keys / 10);
+            cluster.stop(cluster.leaderOf(uid));
+            Nodes.await("every key processed", () -> processed.size() == keys);
+        }
+        assertThat(processed.values()).containsOnly(1);
+    }
+
+    @Test
     void eachKeyIsProcessedOnceThoughSentOftenAndTheLeaderGoes() throws Exception {
         long uid = cluster.createTopic("orders", 1);
         Map<String, AtomicInteger> processed = new ConcurrentHashMap<>();

@@ -66,6 +66,9 @@ public interface Claims {
      * <p>Keys are claimed in the message's topic, so the same key in two topics is two claims. A dead letter's key is
      * claimed in its original topic.
      *
+     * <p>Pass the result to a push consumer directly, without wrapping it: the consumer then claims keys in batches
+     * shortly before their listeners start, which is much faster.
+     *
      * @return a listener that is as thread-safe as {@code listener}
      */
     default MessageListener idempotent(IdempotentOptions options, MessageListener listener) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the consumer group; different groups process the same key independently
  * @param key extracts a message's key, or returns null if the message should always be processed. There is no default:
  *     start from {@link #byMessageId}, {@link #byKey} or {@link #byProperty}. An empty key stands for the message's id,
- *     and one above 1,024 bytes is claimed by its SHA-256 hash
+ *     and one above 1,024 bytes is claimed by its SHA-256 hash. It may be called more than once per delivery
  * @param lease how long a claim outlives a dead consumer, 1 s to 12 h; default 30 s. It is renewed while the listener
  *     runs
  * @param kept how long a key's success is remembered, 1 s to 7 days; default 1 h

@@ -10,6 +10,7 @@ import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
@@ -231,6 +232,11 @@ final class ApiRules {
                 SettleClaimRequest.parser(),
                 SettleClaimRequest::getTopicUid,
                 SettleClaimRequest::getGroup);
+        group(
+                ApiKey.CLAIM_BATCH,
+                ClaimBatchRequest.parser(),
+                ClaimBatchRequest::getTopicUid,
+                ClaimBatchRequest::getGroup);
     }
 
     private static <Q> void group(ApiKey api, Parser<Q> header, ToLongFunction<Q> topicUid, Function<Q, String> group) {

@@ -9,8 +9,10 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.result.ClaimAnswer;
+import io.raftmq.broker.partition.result.ClaimBatchAnswer;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClaimAction;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import org.jspecify.annotations.Nullable;
@@ -164,6 +166,63 @@ class ClaimTest {
                         .token())
                 .isEqualTo(4);
         assertThat(small.machine.claims()).as("the others went with it").isEqualTo(1);
+    }
+
+    private ClaimBatchRequest.Builder batch(long owner, String... keys) {
+        ClaimBatchRequest.Builder batch = ClaimBatchRequest.newBuilder().setGroup("billing");
+        for (String key : keys) {
+            batch.addClaims(request(key, owner++).toBuilder().clearGroup());
+        }
+        return batch;
+    }
+
+    @Test
+    void aBatchSettlesFirstTakesOneEntryAndCanBeRepeated() {
+        claim("done", 11);
+        claim("held", 12);
+        ClaimBatchRequest.Builder batch = batch(20, "done", "held", "new", "new");
+        batch.addSettlementsBuilder()
+                .setKey("done")
+                .setToken(1)
+                .setAction(ClaimAction.CLAIM_SUCCEED)
+                .setDurationMs(HOUR);
+        batch.addSettlementsBuilder().setKey("held").setToken(7).setAction(ClaimAction.CLAIM_RELEASE);
+        ClaimBatchAnswer answer = p.committed(p.leader.decideClaimBatch(batch.build(), p.now));
+        assertThat(answer.settled()).containsExactly(true, false);
+        assertThat(answer.claims())
+                .extracting(ClaimAnswer::verdict)
+                .containsExactly(Verdict.SUCCEEDED, Verdict.IN_PROGRESS, Verdict.TAKEN, Verdict.IN_PROGRESS);
+
+        p.leaderChange();
+        assertThat(p.committed(p.leader.decideClaimBatch(batch.build(), p.now))).isEqualTo(answer);
+        p.waiting(p.leader.decideClaimBatch(batch(30, "a", "b", "c").build(), p.now));
+        assertThat(p.poll()).hasSize(1);
+    }
+
+    @Test
+    void aBatchIsGrantedUpToTheLimitAndRemovesExpiredClaims() {
+        TestPartition small = new TestPartition(PartitionLimits.DEFAULT.withKeys(new KeyLimits(2, 2)));
+        assertThat(small.committed(small.leader.decideClaimBatch(
+                                batch(1, "a", "b", "c").build(), small.now))
+                        .claims())
+                .extracting(ClaimAnswer::verdict)
+                .containsExactly(Verdict.TAKEN, Verdict.TAKEN, null);
+        small.now += LEASE + KeyClaim.GRACE_MS;
+        assertThat(small.committed(
+                                small.leader.decideClaimBatch(batch(5, "c", "a").build(), small.now))
+                        .claims())
+                .extracting(ClaimAnswer::token)
+                .containsExactly(3L, 4L);
+        assertThat(small.machine.claims()).isEqualTo(2);
+    }
+
+    @Test
+    void anInvalidItemRefusesTheWholeBatch() {
+        p.refused(p.leader.decideClaimBatch(batch(1, "k", "").build(), p.now), ErrorCode.INVALID_ARGUMENT);
+        p.refused(p.leader.decideClaimBatch(batch(1).build(), p.now), ErrorCode.INVALID_ARGUMENT);
+        String[] tooMany = "k,".repeat(1_001).split(",");
+        p.refused(p.leader.decideClaimBatch(batch(1, tooMany).build(), p.now), ErrorCode.INVALID_ARGUMENT);
+        assertThat(look("k")).isNull();
     }
 
     @Test

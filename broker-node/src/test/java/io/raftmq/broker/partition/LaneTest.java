@@ -79,6 +79,25 @@ class LaneTest {
     }
 
     @Test
+    void whatAnAckFreesIsLeasedInItsEntryAndDeliveredAfterItsCommit() {
+        produce(lane(7), lane(7));
+        Received first = receive(0);
+        assertThat(offsets(receive(0))).isEmpty();
+        ReceiveRequest request = partition.receiveRequest(100).build();
+
+        var ack = partition.waiting(
+                partition.leader.decideAck(partition.ackRequest(0, 1, lease(first, 0)), partition.now));
+        assertThat(partition.leader.hasLanes(request.getGroup())).isTrue();
+        var next = partition.waiting(partition.leader.decideReceive(request, partition.now));
+        assertThat(next.entry()).isSameAs(ack.entry());
+        assertThat(offsets(next.answer())).containsExactly(1L);
+
+        partition.commitAll();
+        partition.ack(1, 1, lease(next.answer(), 1));
+        assertThat(partition.leader.hasLanes(request.getGroup())).isFalse();
+    }
+
+    @Test
     void whatAGroupHadLeftBehindComesWhenItBecomesOrderly() {
         MessageTraits expiring = new MessageTraits(MessageRecord.UNSET, 0, 5, 1, 0, 0);
         produce(Collections.nCopies(10, expiring).toArray(MessageTraits[]::new));

@@ -185,13 +185,13 @@ final class PlantedBugs {
             partition(
                     "an ack is not kept",
                     "state.StatePersister",
-                    "out.delete(StateKeys.run(group.number(), first));",
+                    "buffered.delete(StateKeys.run(group.number(), first));",
                     "",
                     "the stored deliveries"),
             partition(
                     "a delivery is not kept",
                     "state.StatePersister",
-                    "out.put(StateKeys.run(group.number(), run.first()), StateValues.run(run));",
+                    "buffered.put(StateKeys.run(group.number(), run.first()), StateValues.run(run));",
                     "",
                     "the stored deliveries|" + REPLICAS_DIFFER),
             partition(

@@ -12,6 +12,8 @@ import io.raftmq.client.routing.TopicRoute;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.proto.ClaimAction;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
+import io.raftmq.client.wire.proto.ClaimBatchResponse;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClaimResponse;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
@@ -74,6 +76,29 @@ public final class ClaimCalls {
                 Duration.ZERO);
     }
 
+    CompletableFuture<ClaimBatchResponse> batch(String topic, int partition, ClaimBatchRequest.Builder request) {
+        return leaders.call(new LeaderCalls.Ask<>(
+                        topic,
+                        partition,
+                        ApiKey.CLAIM_BATCH,
+                        uid -> request.setTopicUid(uid).setPartition(partition).build(),
+                        ClaimBatchResponse.parser(),
+                        Duration.ZERO,
+                        patience,
+                        () -> true))
+                .thenApply(Reply::header);
+    }
+
+    /** The partition that holds the key's claim; -1 if the topic's route is not cached. */
+    int cachedHome(ClaimKey key) {
+        TopicRoute route = routes.cached(key.topic());
+        return route == null ? -1 : home(route, key);
+    }
+
+    private static int home(TopicRoute route, ClaimKey key) {
+        return KeyedPartition.ofClaim(key.group(), key.key(), Math.max(1, route.firstPartitions()));
+    }
+
     /** A request's header, once the partition is known. */
     @FunctionalInterface
     private interface AtHome {
@@ -96,7 +121,7 @@ public final class ClaimCalls {
 
     private <T> CompletableFuture<T> send(
             TopicRoute route, ClaimKey key, ApiKey api, AtHome header, Parser<T> parser, Duration hold) {
-        int home = KeyedPartition.ofClaim(key.group(), key.key(), Math.max(1, route.firstPartitions()));
+        int home = home(route, key);
         return leaders.call(new LeaderCalls.Ask<>(
                         key.topic(), home, api, header.header(home), parser, hold, patience, () -> true))
                 .thenApply(Reply::header);

@@ -1,5 +1,6 @@
 package io.raftmq.client.claim;
 
+import io.netty.util.Timeout;
 import io.raftmq.client.ClaimResult;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.IdempotentOptions;
@@ -35,8 +36,16 @@ final class ClaimRenewal {
     /** Begins; answers what stops it. */
     static Runnable begin(ClaimCalls calls, ClientThreads threads, ClaimResult claim, IdempotentOptions options) {
         ClaimRenewal renewal = new ClaimRenewal(calls, threads, claim, options);
-        renewal.later();
-        return () -> renewal.stopped = true;
+        // A claim that was taken ahead has used up some of its lease.
+        Duration used = options.lease().minus(claim.left());
+        Duration first = options.lease().dividedBy(TURNS_A_LEASE).minus(used);
+        Timeout timeout = threads.after(first.isNegative() ? Duration.ZERO : first, renewal::renew);
+        return () -> {
+            renewal.stopped = true;
+            if (timeout != null) {
+                timeout.cancel();
+            }
+        };
     }
 
     private void later() {

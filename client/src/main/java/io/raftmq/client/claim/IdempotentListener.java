@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class IdempotentListener implements MessageListener {
 
     private final Claims claims;
     private final Function<ClaimResult, Runnable> renewal;
+    private final Function<IdempotentListener, ClaimPipeline> pipelines;
     private final IdempotentOptions options;
     private final FencedListener listener;
 
@@ -33,39 +36,57 @@ final class IdempotentListener implements MessageListener {
     IdempotentListener(
             Claims claims,
             Function<ClaimResult, Runnable> renewal,
+            Function<IdempotentListener, ClaimPipeline> pipelines,
             IdempotentOptions options,
             FencedListener listener) {
         this.claims = claims;
         this.renewal = renewal;
+        this.pipelines = pipelines;
         this.options = options;
         this.listener = listener;
     }
 
+    ClaimPipeline newPipeline() {
+        return pipelines.apply(this);
+    }
+
     @Override
     public ConsumeResult onMessage(MessageView message) {
+        return claimAndProcess(message, keyOf(message));
+    }
+
+    /** Null if the message is always processed. */
+    @Nullable
+    ClaimKey keyOf(MessageView message) {
         String key = options.key().apply(message);
+        return key == null ? null : new ClaimKey(holderOf(message), options.group(), claimable(key, message));
+    }
+
+    /** Waits for each commit. */
+    ConsumeResult claimAndProcess(MessageView message, @Nullable ClaimKey key) {
         if (key == null) {
             return listener.onMessage(message, 0);
         }
         ClaimResult claim;
         try {
-            claim = claims.claim(
-                    new ClaimKey(holderOf(message), options.group(), claimable(key, message)),
-                    options.lease(),
-                    options.waiting());
+            claim = claims.claim(key, options.lease(), options.waiting());
         } catch (RaftMqException e) {
-            LOG.warn(
-                    "group {}: {} will be retried because its key could not be claimed: {}",
-                    options.group(),
-                    message.id(),
-                    e.toString());
-            return ConsumeResult.RETRY;
+            return unclaimed(message, e);
         }
         return switch (claim.status()) {
-            case GRANTED -> process(message, claim);
+            case GRANTED -> process(message, claim, done -> settle(done, true));
             case SUCCEEDED -> ConsumeResult.SUCCESS;
             case IN_PROGRESS, FREE -> ConsumeResult.RETRY;
         };
+    }
+
+    ConsumeResult unclaimed(MessageView message, RaftMqException why) {
+        LOG.warn(
+                "group {}: {} will be retried because its key could not be claimed: {}",
+                options.group(),
+                message.id(),
+                why.toString());
+        return ConsumeResult.RETRY;
     }
 
     /** The topic whose partitions hold the claim. That of a dead letter is {@code %DLQ%GROUP/TOPIC}, which has no partitions of its own. */
@@ -92,14 +113,19 @@ final class IdempotentListener implements MessageListener {
         }
     }
 
-    private ConsumeResult process(MessageView message, ClaimResult claim) {
+    /** @param succeed reports the success; after a failure the claim is released here */
+    ConsumeResult process(MessageView message, ClaimResult claim, Consumer<ClaimResult> succeed) {
         ConsumeResult result = ConsumeResult.RETRY;
         Runnable stopRenewal = renewal.apply(claim);
         try {
             result = listener.onMessage(message, claim.token());
         } finally {
             stopRenewal.run();
-            settle(claim, ConsumeResult.SUCCESS.equals(result));
+            if (ConsumeResult.SUCCESS.equals(result)) {
+                succeed.accept(claim);
+            } else {
+                settle(claim, false);
+            }
         }
         return result;
     }
@@ -113,12 +139,16 @@ final class IdempotentListener implements MessageListener {
                 claims.release(claim.key(), claim.token());
             }
         } catch (RaftMqException e) {
-            LOG.warn(
-                    "group {}: key {} is {}, but reporting that to the cluster failed: {}",
-                    options.group(),
-                    Printable.line(claim.key().key()),
-                    done ? "done" : "not done",
-                    e.toString());
+            unreported(claim, done, e.toString());
         }
+    }
+
+    void unreported(ClaimResult claim, boolean done, String why) {
+        LOG.warn(
+                "group {}: key {} is {}, but reporting that to the cluster failed: {}",
+                options.group(),
+                Printable.line(claim.key().key()),
+                done ? "done" : "not done",
+                why);
     }
 }

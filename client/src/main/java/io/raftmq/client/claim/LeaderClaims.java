@@ -22,10 +22,12 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class LeaderClaims implements Claims {
     private final ClaimCalls calls;
     private final ClientThreads threads;
+    private final ClaimBatches batches;
 
     public LeaderClaims(ClaimCalls calls, ClientThreads threads) {
         this.calls = calls;
         this.threads = threads;
+        this.batches = new ClaimBatches(calls);
     }
 
     @Override
@@ -81,10 +83,14 @@ public final class LeaderClaims implements Claims {
     @Override
     public MessageListener idempotent(IdempotentOptions options, FencedListener listener) {
         return new IdempotentListener(
-                this, held -> ClaimRenewal.begin(calls, threads, held, options), options, listener);
+                this,
+                held -> ClaimRenewal.begin(calls, threads, held, options),
+                idempotent -> new ClaimPipeline(idempotent, options, batches, threads),
+                options,
+                listener);
     }
 
-    private static ClaimResult result(ClaimKey key, ClaimResponse answer) {
+    static ClaimResult result(ClaimKey key, ClaimResponse answer) {
         ClaimStatus status = switch (answer.getStatus()) {
             case CLAIM_GRANTED -> ClaimStatus.GRANTED;
             case CLAIM_SUCCEEDED -> ClaimStatus.SUCCEEDED;

@@ -1,6 +1,7 @@
 package io.raftmq.client.consumer;
 
 import io.raftmq.client.MessageView;
+import io.raftmq.client.claim.ClaimPipeline;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldMessage {
     private final MessageView message;
     private final boolean suspect;
+    private final ClaimPipeline.@Nullable Ticket ticket;
     private long leaseId;
     private long deadlineNanos;
     private boolean renewing;
@@ -25,8 +27,15 @@ final class HeldMessage {
     /**
      * @param deadlineNanos until when the lease surely holds, by this process's monotonic clock
      * @param suspect whether it may be what killed earlier consumers, and is to be processed alone
+     * @param ticket null unless its claim is pipelined
      */
-    HeldMessage(MessageView message, long leaseId, long deadlineNanos, boolean suspect) {
+    HeldMessage(
+            MessageView message,
+            long leaseId,
+            long deadlineNanos,
+            boolean suspect,
+            ClaimPipeline.@Nullable Ticket ticket) {
+        this.ticket = ticket;
         this.suspect = suspect;
         this.message = message;
         this.leaseId = leaseId;
@@ -35,6 +44,10 @@ final class HeldMessage {
 
     MessageView message() {
         return message;
+    }
+
+    ClaimPipeline.@Nullable Ticket ticket() {
+        return ticket;
     }
 
     boolean isSuspect() {
@@ -75,6 +88,11 @@ final class HeldMessage {
         begun = true;
         handedNanos = System.nanoTime();
         return true;
+    }
+
+    /** How long ago the listener was called. */
+    synchronized long nanosSinceBegin() {
+        return System.nanoTime() - handedNanos;
     }
 
     /** Calls {@code end} if it has been with the listener for longer than it may. */

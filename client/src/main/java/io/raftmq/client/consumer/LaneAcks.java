@@ -8,16 +8,26 @@ import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.proto.AckRun;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Acks of one partition's messages whose successors wait for them. One request is on the way at a time, at once if none
  * is, and those that come meanwhile share the next. It is tried again as long as the lease holds: whoever gave up would
- * leave the lane blocked until the lease is over. Thread-safe.
+ * leave the lane blocked until the lease is over.
+ *
+ * <p>The ack of a quick listener call lingers briefly for the messages that were started with it. All lanes then advance with each
+ * commit, and not with every other one. Thread-safe.
  */
 final class LaneAcks {
     private static final Logger LOG = LoggerFactory.getLogger(LaneAcks.class);
@@ -26,25 +36,58 @@ final class LaneAcks {
     private record Waiting(HeldMessage message, LeasedOffset lease, CompletableFuture<Boolean> acked) {}
 
     private final TopicPartition partition;
-    private final LeaseCalls calls;
+    private final Function<List<AckRun>, CompletableFuture<List<Integer>>> request;
+    private final Duration linger;
     private final ClientThreads threads;
     private final PushCounters counters;
     private List<Waiting> waiting = new ArrayList<>();
     /** Sent and not settled; empty if no request is on the way. */
     private List<Waiting> underWay = List.of();
+    /** Handed to the listener since the last request was sent, and without an outcome yet. */
+    private final Set<HeldMessage> expected = new HashSet<>();
+    /** What waits goes with the next request, whatever is still expected. */
+    private boolean due;
 
-    LaneAcks(TopicPartition partition, LeaseCalls calls, ClientThreads threads, PushCounters counters) {
+    private @Nullable Future<?> lingering;
+
+    /** @param request sends acks, and completes with one result for each run */
+    LaneAcks(
+            TopicPartition partition,
+            Function<List<AckRun>, CompletableFuture<List<Integer>>> request,
+            Duration linger,
+            ClientThreads threads,
+            PushCounters counters) {
         this.partition = partition;
-        this.calls = calls;
+        this.request = request;
+        this.linger = linger;
         this.threads = threads;
         this.counters = counters;
     }
 
-    /** Completes with true once the ack is committed, with false if the message is, or may be, somebody else's. */
-    CompletableFuture<Boolean> ack(HeldMessage message, LeasedOffset lease) {
+    /** The message is about to be handed to the listener. */
+    synchronized void expect(HeldMessage message) {
+        expected.add(message);
+    }
+
+    /** No ack will come for the message. */
+    void forget(HeldMessage message) {
+        synchronized (this) {
+            expected.remove(message);
+        }
+        send();
+    }
+
+    /**
+     * Completes with true once the ack is committed, with false if the message is, or may be, somebody else's.
+     *
+     * @param callNanos how long its listener ran
+     */
+    CompletableFuture<Boolean> ack(HeldMessage message, LeasedOffset lease, long callNanos) {
         CompletableFuture<Boolean> acked = new CompletableFuture<>();
         synchronized (this) {
             waiting.add(new Waiting(message, lease, acked));
+            expected.remove(message);
+            due |= callNanos > linger.toNanos();
         }
         send();
         return acked;
@@ -60,25 +103,53 @@ final class LaneAcks {
     private void send() {
         List<Waiting> sent;
         synchronized (this) {
-            if (!underWay.isEmpty() || waiting.isEmpty()) {
+            if (!underWay.isEmpty() || waiting.isEmpty() || lingers()) {
                 return;
             }
+            if (lingering != null) {
+                lingering.cancel(false);
+                lingering = null;
+            }
+            due = false;
+            expected.clear();
             sent = waiting;
             underWay = sent;
             waiting = new ArrayList<>();
         }
         List<AckRun> runs = LeasedOffset.runs(sent.stream().map(Waiting::lease).toList());
         Completion.then(
-                calls.ack(partition, runs), results -> answered(sent, runs, results), failure -> failed(sent, failure));
+                request.apply(runs), results -> answered(sent, runs, results), failure -> failed(sent, failure));
+    }
+
+    /** Uses the event loop's scheduler, because the client's timer is too coarse. */
+    private boolean lingers() {
+        if (due || expected.isEmpty()) {
+            return false;
+        }
+        try {
+            if (lingering == null) {
+                lingering = threads.eventLoop().schedule(this::endLinger, linger.toNanos(), TimeUnit.NANOSECONDS);
+            }
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
+    private void endLinger() {
+        synchronized (this) {
+            due = !waiting.isEmpty();
+        }
+        send();
     }
 
     private void answered(List<Waiting> sent, List<AckRun> runs, List<Integer> results) {
-        endRequest();
         for (Waiting one : sent) {
             boolean acked = result(one.lease(), runs, results) == 0;
             (acked ? counters.acked : counters.lateAcks).increment();
             one.acked().complete(acked);
         }
+        endRequest(); // not before: the successors that were just started are expected in the next request
     }
 
     private static int result(LeasedOffset lease, List<AckRun> runs, List<Integer> results) {
@@ -119,6 +190,7 @@ final class LaneAcks {
     private void sendAgain(List<Waiting> again) {
         synchronized (this) {
             waiting.addAll(0, again);
+            due = true;
         }
         endRequest();
     }

@@ -8,6 +8,7 @@ import io.raftmq.client.Lease;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.claim.ClaimPipeline;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
@@ -46,6 +47,7 @@ final class PartitionIntake {
     private static final Duration RESERVATION = Duration.ofMillis(100);
 
     private static final Duration LANE_RESERVATION = Duration.ofSeconds(1);
+    private static final Duration LANE_ACK_LINGER = Duration.ofMillis(2);
     /** How long a closing consumer waits for a receive that could not be cancelled to return what was just handed back. */
     private static final Duration UNCANCELLED_WAIT = Duration.ofMillis(250);
     /** How long other listener calls wait for the broker before and after one that runs alone. */
@@ -70,6 +72,7 @@ final class PartitionIntake {
     private final BatchGatherer<HeldMessage> batches;
     private final OutcomeQueue outcomes;
     private final LaneAcks laneAcks;
+    private final PipelinedClaims claims;
     private final LaneQueues<HeldMessage> lanes = new LaneQueues<>();
     private final Renewals renewals;
     private final Renewals laneRenewals;
@@ -119,7 +122,8 @@ final class PartitionIntake {
         this.threads = threads;
         this.counters = counters;
         this.outcomes = new OutcomeQueue(partition, calls, threads, options.ackDelay(), counters);
-        this.laneAcks = new LaneAcks(partition, calls, threads, counters);
+        this.laneAcks = new LaneAcks(partition, runs -> calls.ack(partition, runs), LANE_ACK_LINGER, threads, counters);
+        this.claims = new PipelinedClaims(listening.claims(), threads);
         this.batches = new BatchGatherer<>(listening.size(), listening.patience(), threads, this::hand);
         this.renewals = new Renewals(partition, calls, this::lease, counters);
         this.laneRenewals = new Renewals(partition, calls, this::laneLease, counters);
@@ -211,8 +215,9 @@ final class PartitionIntake {
             Duration life = lane == null ? lease() : laneLease();
             boolean suspect = !suspects.isEmpty()
                     && suspects.contains(LeasedOffset.of(message, 0).offset());
-            HeldMessage mine =
-                    new HeldMessage(message, lease == null ? 0 : lease.id(), leasedSince + life.toNanos(), suspect);
+            long deadlineNanos = leasedSince + life.toNanos();
+            ClaimPipeline.Ticket ticket = lane == null && !suspect ? claims.enqueue(message, deadlineNanos) : null;
+            HeldMessage mine = new HeldMessage(message, lease == null ? 0 : lease.id(), deadlineNanos, suspect, ticket);
             held.put(mine.place(), mine);
             if (lane == null || lanes.enter(lane, mine)) {
                 arrived.add(mine);
@@ -232,6 +237,9 @@ final class PartitionIntake {
                 hand(List.of(message));
             } else {
                 together.add(message);
+                if (lane(message.message()) != null) {
+                    laneAcks.expect(message);
+                }
             }
         }
         batches.add(together);
@@ -330,6 +338,7 @@ final class PartitionIntake {
     /** Somebody else has it, or soon will. */
     private void drop(HeldMessage message) {
         held.remove(message.place(), message);
+        claims.cancel(message);
         endTurn(message, false);
     }
 
@@ -361,9 +370,12 @@ final class PartitionIntake {
     private void listen(List<HeldMessage> mine) {
         BatchResult result = BatchResult.retryAll();
         @Nullable Failure thrown = null;
+        ClaimPipeline.Ticket ticket = mine.get(0).ticket();
         try {
-            BatchResult said =
-                    listener.onMessages(mine.stream().map(HeldMessage::message).toList());
+            BatchResult said = ticket != null
+                    ? Listening.resultOfOne(ticket.process(mine.get(0).message()))
+                    : listener.onMessages(
+                            mine.stream().map(HeldMessage::message).toList());
             result = said == null ? result : said;
         } catch (RuntimeException e) {
             thrown = Failure.thrown(e);
@@ -374,7 +386,12 @@ final class PartitionIntake {
             throw e;
         } finally {
             for (HeldMessage message : mine) {
-                settle(message, thrown != null ? thrown : Failure.of(result, message.message()));
+                Failure failure = thrown != null ? thrown : Failure.of(result, message.message());
+                if (ticket == null) {
+                    settle(message, failure);
+                } else {
+                    claims.whenSettled(ticket, () -> settle(message, failure));
+                }
             }
         }
     }
@@ -418,13 +435,19 @@ final class PartitionIntake {
             } else if (lane(mine.message()) == null) {
                 outcomes.ack(lease);
             } else {
-                // Keeps a thread's place for the next message of its lane, but not while the partition has no leader.
-                prefetch.add();
-                var unused = laneAcks.ack(mine, lease)
-                        .thenAccept(acked -> endTurn(mine, acked))
-                        .copy()
-                        .completeOnTimeout(null, LANE_RESERVATION.toMillis(), TimeUnit.MILLISECONDS)
-                        .whenComplete((done, failed) -> prefetch.remove());
+                ackInLane(mine, lease);
+            }
+        });
+    }
+
+    /** Keeps a thread's place for the next message of its lane, but not while the partition has no leader. */
+    private void ackInLane(HeldMessage mine, LeasedOffset lease) {
+        prefetch.add();
+        Timeout expiry = threads.after(LANE_RESERVATION, prefetch::remove);
+        var unused = laneAcks.ack(mine, lease, mine.nanosSinceBegin()).thenAccept(acked -> {
+            endTurn(mine, acked);
+            if (expiry == null || expiry.cancel()) {
+                prefetch.remove();
             }
         });
     }
@@ -439,6 +462,7 @@ final class PartitionIntake {
             return;
         }
         if (!acked) {
+            laneAcks.forget(mine);
             for (HeldMessage behind : lanes.abandon(lane, other -> other.leaseId() == mine.leaseId())) {
                 held.remove(behind.place(), behind);
                 dequeued(behind);
@@ -487,6 +511,7 @@ final class PartitionIntake {
             endTurn(mine, false);
         });
         if (untouched) {
+            claims.cancel(mine);
             endPending(mine);
         }
     }
@@ -558,7 +583,7 @@ final class PartitionIntake {
     }
 
     private CompletableFuture<?> flushOutcomes() {
-        return CompletableFuture.allOf(renewals.answered(), laneRenewals.answered())
+        return CompletableFuture.allOf(renewals.answered(), laneRenewals.answered(), claims.drained())
                 .thenCompose(nothing -> CompletableFuture.allOf(outcomes.flush(), laneAcks.drained()));
     }
 }

@@ -54,7 +54,7 @@ class IdempotentListenerTest {
             calls++;
             return result;
         };
-        return new IdempotentListener(claims, claim -> () -> {}, IdempotentOptions.byKey("help-desk"), counting);
+        return new IdempotentListener(claims, claim -> () -> {}, null, IdempotentOptions.byKey("help-desk"), counting);
     }
 
     private static MessageView message(String topic) {

@@ -17,6 +17,8 @@ import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsResponse;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
+import io.raftmq.client.wire.proto.ClaimBatchResponse;
 import io.raftmq.client.wire.proto.ClaimResponse;
 import io.raftmq.client.wire.proto.ClaimStatus;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
@@ -106,6 +108,7 @@ final class FakeRequests {
                         .setStatus(ClaimStatus.CLAIM_GRANTED)
                         .setToken(1)
                         .build());
+            case CLAIM_BATCH -> grantAll(frame.header(ClaimBatchRequest.parser()));
             case SETTLE_CLAIM -> answer(SettleClaimResponse.getDefaultInstance());
             case END_TRANSACTION -> end(frame.header(EndTransactionRequest.parser()));
             case CREATE_TOPIC -> createTopic(frame.header(CreateTopicRequest.parser()));
@@ -117,6 +120,16 @@ final class FakeRequests {
 
     private static Answer answer(MessageLite header) {
         return new Answer(header, null);
+    }
+
+    private static Answer grantAll(ClaimBatchRequest request) {
+        ClaimBatchResponse.Builder response = ClaimBatchResponse.newBuilder();
+        request.getSettlementsList().forEach(settlement -> response.addSettlements(0));
+        request.getClaimsList()
+                .forEach(claim -> response.addClaimsBuilder()
+                        .setStatus(ClaimStatus.CLAIM_GRANTED)
+                        .setToken(1));
+        return answer(response.build());
     }
 
     private Answer metadata(MetadataRequest request) {

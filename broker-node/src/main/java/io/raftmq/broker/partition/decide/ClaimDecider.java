@@ -11,10 +11,13 @@ import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.broker.partition.result.ClaimAnswer;
+import io.raftmq.broker.partition.result.ClaimBatchAnswer;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.Hash128;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ final class ClaimDecider {
     private static final int FORGOTTEN_AT_ONCE = 8;
     private static final int FORGOTTEN_WHEN_FULL = 1_000;
     private static final int RETRY_WHEN_FULL_MS = 1_000;
+    private static final int MAX_BATCH = 1_000;
 
     private final Pipeline pipeline;
 
@@ -50,22 +54,67 @@ final class ClaimDecider {
     }
 
     Decision<ClaimAnswer> decideClaim(ClaimRequest request, long nowMs) {
-        Decision.Refused<ClaimAnswer> refused = Checks.first(
+        Decision.Refused<ClaimAnswer> refused = Checks.first(pipeline.refused(), check(request.getGroup(), request));
+        return refused != null ? refused : claim(request.getGroup(), request, pipeline.time(nowMs), true);
+    }
+
+    /** Decides the items as single requests would be, but looks for expired claims only once. */
+    Decision<ClaimBatchAnswer> decideBatch(ClaimBatchRequest request, long nowMs) {
+        String group = request.getGroup();
+        Decision.Refused<ClaimBatchAnswer> refused = Checks.first(
                 pipeline.refused(),
-                Checks.claimKey(request.getGroup(), request.getKey()),
-                Checks.within("lease_ms", request.getLeaseMs(), Checks.MIN_INVISIBLE_MS, Checks.MAX_INVISIBLE_MS),
-                Checks.notZero("owner", request.getOwner()));
+                Checks.within(
+                        "the number of items", request.getSettlementsCount() + request.getClaimsCount(), 1, MAX_BATCH));
+        for (int i = 0; refused == null && i < request.getSettlementsCount(); i++) {
+            refused = check(group, request.getSettlements(i));
+        }
+        for (int i = 0; refused == null && i < request.getClaimsCount(); i++) {
+            refused = check(group, request.getClaims(i));
+        }
         if (refused != null) {
             return refused;
         }
         long time = pipeline.time(nowMs);
-        KeyHash key = hash(request.getGroup(), request.getKey());
+        List<Boolean> settled = new ArrayList<>(request.getSettlementsCount());
+        for (SettleClaimRequest item : request.getSettlementsList()) {
+            settled.add(!(settle(group, item, time) instanceof Decision.Refused<?>));
+        }
+        if (request.getClaimsCount() > 0) {
+            dropExpired(time, Math.min(FORGOTTEN_WHEN_FULL, FORGOTTEN_AT_ONCE * request.getClaimsCount()));
+        }
+        List<ClaimAnswer> claims = new ArrayList<>(request.getClaimsCount());
+        for (ClaimRequest item : request.getClaimsList()) {
+            Decision<ClaimAnswer> decision = claim(group, item, time, false);
+            if (decision instanceof Decision.Await<ClaimAnswer> await) {
+                claims.add(await.answer());
+            } else {
+                claims.add(
+                        decision instanceof Decision.Done<ClaimAnswer> done
+                                ? done.answer()
+                                : new ClaimAnswer(null, 0, 0, 0));
+            }
+        }
+        return pipeline.afterAll(new ClaimBatchAnswer(settled, claims));
+    }
+
+    private static <A> Decision.@Nullable Refused<A> check(String group, ClaimRequest request) {
+        return Checks.first(
+                Checks.claimKey(group, request.getKey()),
+                Checks.within("lease_ms", request.getLeaseMs(), Checks.MIN_INVISIBLE_MS, Checks.MAX_INVISIBLE_MS),
+                Checks.notZero("owner", request.getOwner()));
+    }
+
+    private Decision<ClaimAnswer> claim(String group, ClaimRequest request, long time, boolean dropsExpired) {
+        KeyHash key = hash(group, request.getKey());
         KeyClaim found = find(key);
         Verdict verdict = ClaimRules.claim(found, request.getOwner(), time);
         if (found != null && (verdict == Verdict.IN_PROGRESS || verdict == Verdict.SUCCEEDED)) {
             return pipeline.afterAll(answer(verdict, found, time));
         }
-        if (found == null && !roomForOneMore(time)) {
+        if (found == null && dropsExpired) {
+            dropExpired(time, FORGOTTEN_AT_ONCE);
+        }
+        if (found == null && isFull()) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
                     "the partition has reached its limit of "
@@ -81,25 +130,36 @@ final class ClaimDecider {
 
     /** Answers until when the claim holds now; 0 if it is gone. CLAIM_LOST. */
     Decision<Long> decideSettle(SettleClaimRequest request, long nowMs) {
+        Decision.Refused<Long> refused = Checks.first(pipeline.refused(), check(request.getGroup(), request));
+        return refused != null ? refused : settle(request.getGroup(), request, pipeline.time(nowMs));
+    }
+
+    private static <A> Decision.@Nullable Refused<A> check(String group, SettleClaimRequest request) {
+        int durationMs = request.getDurationMs();
+        Decision.Refused<A> action = switch (request.getAction()) {
+            case CLAIM_RENEW ->
+                Checks.within("duration_ms", durationMs, Checks.MIN_INVISIBLE_MS, Checks.MAX_INVISIBLE_MS);
+            case CLAIM_SUCCEED -> Checks.within("duration_ms", durationMs, 1_000, Checks.MAX_CLAIM_KEPT_MS);
+            case CLAIM_RELEASE -> null;
+            case UNRECOGNIZED -> Checks.refusal("unknown claim action");
+        };
+        return Checks.first(Checks.claimKey(group, request.getKey()), action);
+    }
+
+    private Decision<Long> settle(String group, SettleClaimRequest request, long time) {
         Word word = switch (request.getAction()) {
             case CLAIM_RENEW -> Word.RENEW;
             case CLAIM_SUCCEED -> Word.SUCCEED;
             case CLAIM_RELEASE -> Word.RELEASE;
-            case UNRECOGNIZED -> null;
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown claim action");
         };
-        Decision.Refused<Long> refused = Checks.first(
-                pipeline.refused(), Checks.claimKey(request.getGroup(), request.getKey()), duration(word, request));
-        if (refused != null || word == null) {
-            return refused != null ? refused : Checks.refusal("unknown claim action");
-        }
-        long time = pipeline.time(nowMs);
-        KeyHash key = hash(request.getGroup(), request.getKey());
+        KeyHash key = hash(group, request.getKey());
         KeyClaim found = find(key);
         Effect effect = ClaimRules.settle(found, request.getToken(), word);
         if (effect == Effect.LOST) {
             return new Decision.Refused<>(
                     ErrorCode.CLAIM_LOST,
-                    "claim " + request.getToken() + " of group " + request.getGroup()
+                    "claim " + request.getToken() + " of group " + group
                             + (found == null ? " has expired" : " was replaced by claim " + found.token()),
                     0);
         }
@@ -116,16 +176,6 @@ final class ClaimDecider {
         return new Decision.Await<>(put(key, found, claim, time), until);
     }
 
-    private static Decision.@Nullable Refused<Long> duration(@Nullable Word word, SettleClaimRequest request) {
-        if (word == Word.RELEASE) {
-            return null;
-        }
-        return word == Word.SUCCEED
-                ? Checks.within("duration_ms", request.getDurationMs(), 1_000, Checks.MAX_CLAIM_KEPT_MS)
-                : Checks.within(
-                        "duration_ms", request.getDurationMs(), Checks.MIN_INVISIBLE_MS, Checks.MAX_INVISIBLE_MS);
-    }
-
     private static KeyHash hash(String group, String key) {
         Hash128 hash = Hash128.of(group, key);
         return new KeyHash(hash.high(), hash.low());
@@ -139,16 +189,17 @@ final class ClaimDecider {
         return pipeline.append(new PutClaim(key, found == null ? 0 : found.forgetAtMs(), claim), time);
     }
 
-    private boolean roomForOneMore(long time) {
-        KeyTable<KeyClaim> table = pipeline.view().claims.table();
-        boolean full = table.size() >= pipeline.limits().keys().maxClaims();
-        if (table instanceof KeyTable.Proposed<KeyClaim> ahead) {
-            List<Due> due = ahead.due(time, full ? FORGOTTEN_WHEN_FULL : FORGOTTEN_AT_ONCE);
+    private boolean isFull() {
+        return pipeline.view().claims.table().size() >= pipeline.limits().keys().maxClaims();
+    }
+
+    private void dropExpired(long time, int most) {
+        if (pipeline.view().claims.table() instanceof KeyTable.Proposed<KeyClaim> ahead) {
+            List<Due> due = ahead.due(time, isFull() ? FORGOTTEN_WHEN_FULL : most);
             if (!due.isEmpty()) {
                 pipeline.append(new DropClaims(due), time);
             }
         }
-        return table.size() < pipeline.limits().keys().maxClaims();
     }
 
     private static ClaimAnswer answer(Verdict verdict, KeyClaim claim, long time) {

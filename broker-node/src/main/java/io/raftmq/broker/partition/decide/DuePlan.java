@@ -10,6 +10,9 @@ import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Which outstanding messages a receive leases again: those whose lease or rest is over, and what follows in their lanes. */
 final class DuePlan {
@@ -21,6 +24,10 @@ final class DuePlan {
     private final List<OffsetRange> lanesAgain = new ArrayList<>();
     private final List<OffsetRange> expired = new ArrayList<>();
     private final List<OffsetRange> gone = new ArrayList<>();
+    /** By base offset. Interleaved lanes lie in the same few batches, and finding one may take a seek in RocksDB. */
+    private final TreeMap<Long, Located> located = new TreeMap<>();
+
+    private record Located(QueueEntry batch, BatchTraits traits) {}
 
     DuePlan(MessagePlaces places, QueueIndex queue, Delivery delivery, LeaseBudget budget) {
         this.places = places;
@@ -58,8 +65,8 @@ final class DuePlan {
     /** Whether some of the range must not be delivered; it is let go of once it is its lane's head. */
     private boolean hasExpired(ConsumerGroup group, OffsetRange range) {
         for (long offset = range.first(); offset < range.end(); offset++) {
-            QueueEntry batch = places.floor(group, offset);
-            if (batch != null && isExpired(group, batch, queue.traits(batch), offset)) {
+            Located at = locate(group, offset);
+            if (at != null && isExpired(group, at.batch(), at.traits(), offset)) {
                 return true;
             }
         }
@@ -71,16 +78,17 @@ final class DuePlan {
         int taken = 0;
         long offset = from;
         while (offset < to && !budget.isSpent()) {
-            QueueEntry batch = places.floor(group, offset);
-            if (batch == null) {
+            Located at = locate(group, offset);
+            if (at == null) {
                 if (places.hasLeft(group, offset)) {
                     add(gone, offset, 1);
                 }
                 offset++; // else it is not to be had now
                 continue;
             }
+            QueueEntry batch = at.batch();
             long end = Math.min(to, batch.endOffset());
-            BatchTraits traits = queue.traits(batch);
+            BatchTraits traits = at.traits();
             long alike = offset;
             boolean over = isExpired(group, batch, traits, offset);
             while (alike < end && isExpired(group, batch, traits, alike) == over) {
@@ -100,6 +108,22 @@ final class DuePlan {
             }
         }
         return taken;
+    }
+
+    private @Nullable Located locate(ConsumerGroup group, long offset) {
+        Map.Entry<Long, Located> known = located.floorEntry(offset);
+        if (known != null && offset < known.getValue().batch().endOffset()) {
+            return known.getValue();
+        }
+        QueueEntry batch = places.floor(group, offset);
+        if (batch == null) {
+            return null;
+        }
+        Located found = new Located(batch, queue.traits(batch));
+        if (batch.baseOffset() >= queue.start()) { // below it, each message may have a place of its own
+            located.put(batch.baseOffset(), found);
+        }
+        return found;
     }
 
     /** A message that is still in the queue is kept by its group only if an operator sent it again: that one never expires. */

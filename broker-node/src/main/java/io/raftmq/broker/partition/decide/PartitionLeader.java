@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.partition.result.ClaimAnswer;
+import io.raftmq.broker.partition.result.ClaimBatchAnswer;
 import io.raftmq.broker.partition.result.Copied;
 import io.raftmq.broker.partition.result.HalfMessage;
 import io.raftmq.broker.partition.result.Produced;
@@ -27,6 +28,7 @@ import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
@@ -420,6 +422,19 @@ public final class PartitionLeader {
     /** Renews a claim, ends it as succeeded, or releases it; answers until when it holds now. CLAIM_LOST, INVALID_ARGUMENT. */
     public Decision<Long> decideSettleClaim(SettleClaimRequest request, long nowMs) {
         return claim.decideSettle(request, nowMs);
+    }
+
+    /** Settles and then takes many claims, and answers once all of that is committed. INVALID_ARGUMENT. */
+    public Decision<ClaimBatchAnswer> decideClaimBatch(ClaimBatchRequest request, long nowMs) {
+        return claim.decideBatch(request, nowMs);
+    }
+
+    /** Whether the group has outstanding messages of FIFO message groups, counting what is decided and not yet applied. */
+    public boolean hasLanes(String name) {
+        ConsumerGroup group = pipeline.refused() == null
+                ? pipeline.view().groups.find(name, pipeline.view().head.logStart())
+                : null;
+        return group != null && !group.lanes().isEmpty();
     }
 
     /**

@@ -41,6 +41,9 @@ import java.util.List;
 public final class StatePersister implements Changes {
     private final StateWriter out;
     private final PartitionState state;
+    /** For claims and runs, of which one entry may change hundreds, many of them more than once. */
+    private final LastWrites buffered;
+
     private final QueueIndex queue;
     private final Checkpoints checkpoints;
     private final MemberChanges members;
@@ -49,11 +52,14 @@ public final class StatePersister implements Changes {
         this.state = state;
         this.checkpoints = checkpoints;
         this.out = out;
+        buffered = new LastWrites(out);
         this.queue = queue;
         members = MemberState.into(out);
     }
 
+    /** The last write of an entry. */
     public void head(PartitionHead head) {
+        buffered.flush();
         out.put(StateKeys.head(), head.encode());
     }
 
@@ -86,18 +92,18 @@ public final class StatePersister implements Changes {
     @Override
     public void claimPut(PutClaim put) {
         KeyTableLayout.CLAIMS.put(
-                out, put.key(), put.replacedMs(), put.claim().forgetAtMs(), ClaimCodec.value(put.claim()));
+                buffered, put.key(), put.replacedMs(), put.claim().forgetAtMs(), ClaimCodec.value(put.claim()));
     }
 
     @Override
     public void claimsDropped(DropClaims drop) {
-        drop.claims().forEach(gone -> KeyTableLayout.CLAIMS.remove(out, gone));
+        drop.claims().forEach(gone -> KeyTableLayout.CLAIMS.remove(buffered, gone));
     }
 
     @Override
     public void claimsCounted(long claims, long lastToken) {
         KeyTableLayout.CLAIMS.count(
-                out, new ByteSink(16).varint(claims).varint(lastToken).toArray());
+                buffered, new ByteSink(16).varint(claims).varint(lastToken).toArray());
     }
 
     @Override
@@ -138,12 +144,12 @@ public final class StatePersister implements Changes {
 
     @Override
     public void runPut(ConsumerGroup group, Run run) {
-        out.put(StateKeys.run(group.number(), run.first()), StateValues.run(run));
+        buffered.put(StateKeys.run(group.number(), run.first()), StateValues.run(run));
     }
 
     @Override
     public void runRemoved(ConsumerGroup group, long first) {
-        out.delete(StateKeys.run(group.number(), first));
+        buffered.delete(StateKeys.run(group.number(), first));
     }
 
     @Override
@@ -248,6 +254,6 @@ public final class StatePersister implements Changes {
         checkpoints.removed(group.number(), out);
         out.delete(StateKeys.committed(group.number()));
         out.delete(StateKeys.priorityCursors(group.number()));
-        out.deleteRange(StateKeys.run(group.number(), 0), StateKeys.run(group.number() + 1, 0));
+        buffered.deleteRange(StateKeys.run(group.number(), 0), StateKeys.run(group.number() + 1, 0));
     }
 }

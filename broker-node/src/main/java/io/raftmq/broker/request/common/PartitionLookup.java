@@ -15,6 +15,7 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the partition that a request names, or answers why it is not served here. */
@@ -75,13 +76,23 @@ public final class PartitionLookup {
 
     /** As {@link #find}, for the partition that must be the one that holds the claims of a group's key. */
     public @Nullable PartitionRuntime findClaims(Call call, long topicUid, int partition, String group, String key) {
+        return findClaims(call, topicUid, partition, group, Stream.of(key));
+    }
+
+    /** As {@link #find}, for the partition that must hold the claims of all these keys. */
+    public @Nullable PartitionRuntime findClaims(
+            Call call, long topicUid, int partition, String group, Stream<String> keys) {
         Topic topic = image.get().topic(topicUid).orElse(null);
         if (topic != null) {
-            int home = KeyedPartition.ofClaim(group, key, topic.firstPartitions());
-            InvalidRequestException.require(
-                    home == partition,
-                    "the claims of that key are in partition " + home + " of topic " + topic.name()
-                            + ", not in partition " + partition);
+            keys.mapToInt(key -> KeyedPartition.ofClaim(group, key, topic.firstPartitions()))
+                    .filter(home -> home != partition)
+                    .findFirst()
+                    .ifPresent(home -> {
+                        throw new InvalidRequestException(
+                                ErrorCode.INVALID_ARGUMENT,
+                                "the claims of that key are in partition " + home + " of topic " + topic.name()
+                                        + ", not in partition " + partition);
+                    });
         }
         return find(call, topicUid, partition);
     }

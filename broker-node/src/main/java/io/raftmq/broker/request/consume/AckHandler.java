@@ -27,16 +27,18 @@ final class AckHandler implements ApiHandler {
                 .build();
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
-            partition.submit(
-                    call,
-                    leader -> leader.settle(
-                            call,
-                            filters.has(asked)
-                                    ? leader.leader().decideAckOfFiltered(request, leader.nowMs())
-                                    : leader.leader().decideAck(request, leader.nowMs()),
-                            results -> AckResponse.newBuilder()
-                                    .addAllResults(results)
-                                    .build()));
+            partition.submit(call, leader -> {
+                leader.settle(
+                        call,
+                        filters.has(asked)
+                                ? leader.leader().decideAckOfFiltered(request, leader.nowMs())
+                                : leader.leader().decideAck(request, leader.nowMs()),
+                        results ->
+                                AckResponse.newBuilder().addAllResults(results).build());
+                if (leader.leader().hasLanes(request.getGroup())) {
+                    leader.retryPolls(); // what the ack frees is leased in its entry, which saves a commit
+                }
+            });
         }
     }
 }

@@ -41,6 +41,26 @@ final class ClaimHandler implements ApiHandler {
         }
     }
 
+    static ClaimResponse response(ClaimAnswer answer) {
+        return ClaimResponse.newBuilder()
+                .setStatus(status(answer.verdict()))
+                .setToken(answer.token())
+                .setUntilMs(answer.untilMs())
+                .setLeftMs(answer.leftMs())
+                .build();
+    }
+
+    private static ClaimStatus status(@Nullable Verdict verdict) {
+        if (verdict == null) {
+            return ClaimStatus.CLAIM_FREE;
+        }
+        return switch (verdict) {
+            case TAKEN, TAKEN_BEFORE -> ClaimStatus.CLAIM_GRANTED;
+            case IN_PROGRESS -> ClaimStatus.CLAIM_IN_PROGRESS;
+            case SUCCEEDED -> ClaimStatus.CLAIM_SUCCEEDED;
+        };
+    }
+
     /** One claimant, until it is answered. Owned by the partition's loop. */
     private static final class ClaimPoll extends WaitingPoll {
         private final ClaimRequest request;
@@ -74,23 +94,7 @@ final class ClaimHandler implements ApiHandler {
             if (!request.getLook()) {
                 counters.claimed(answer.verdict());
             }
-            return ClaimResponse.newBuilder()
-                    .setStatus(status(answer.verdict()))
-                    .setToken(answer.token())
-                    .setUntilMs(answer.untilMs())
-                    .setLeftMs(answer.leftMs())
-                    .build();
-        }
-
-        private static ClaimStatus status(@Nullable Verdict verdict) {
-            if (verdict == null) {
-                return ClaimStatus.CLAIM_FREE;
-            }
-            return switch (verdict) {
-                case TAKEN, TAKEN_BEFORE -> ClaimStatus.CLAIM_GRANTED;
-                case IN_PROGRESS -> ClaimStatus.CLAIM_IN_PROGRESS;
-                case SUCCEEDED -> ClaimStatus.CLAIM_SUCCEEDED;
-            };
+            return ClaimHandler.response(answer);
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** What a claim costs: by itself, and around a push consumer's listener that does nothing else. */
 public final class BenchClaims {
@@ -50,13 +51,9 @@ public final class BenchClaims {
         send();
         String plainGroup = "bench-plain-" + run;
         String claimingGroup = "bench-claims-" + run;
-        double plain = consume(plainGroup, message -> ConsumeResult.SUCCESS);
-        double claimed = consume(
-                claimingGroup,
-                client.claims()
-                        .idempotent(
-                                IdempotentOptions.byMessageId(claimingGroup).withKept(KEPT),
-                                message -> ConsumeResult.SUCCESS));
+        double plain = consume(plainGroup, UnaryOperator.identity());
+        IdempotentOptions options = IdempotentOptions.byMessageId(claimingGroup).withKept(KEPT);
+        double claimed = consume(claimingGroup, listener -> client.claims().idempotent(options, listener));
         return Shown.of(
                 String.format(
                         Locale.ROOT,
@@ -102,18 +99,17 @@ public final class BenchClaims {
         }
     }
 
-    private double consume(String group, MessageListener listener) throws InterruptedException {
+    private double consume(String group, UnaryOperator<MessageListener> wrap) throws InterruptedException {
         CountDownLatch left = new CountDownLatch(messages);
         PushConsumerOptions options = PushConsumerOptions.builder(group)
                 .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .build();
         long start = System.nanoTime();
-        try (PushConsumer consumer = client.pushConsumer(options, message -> {
-            ConsumeResult result = listener.onMessage(message);
+        try (PushConsumer consumer = client.pushConsumer(options, wrap.apply(message -> {
             left.countDown();
-            return result;
-        })) {
+            return ConsumeResult.SUCCESS;
+        }))) {
             consumer.start();
             if (!left.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IllegalStateException(left.getCount() + " messages were not received within " + timeout);

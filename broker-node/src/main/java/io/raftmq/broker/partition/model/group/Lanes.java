@@ -6,11 +6,9 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
 /**
  * The lanes of one outstanding table: which of its runs belong to which message group, and the order among them.
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lanes {
     private final OutstandingTable table;
     private final SpilledTable spilled;
-    private final Map<Long, TreeSet<Long>> firsts = new HashMap<>();
+    private final Map<Long, TreeMap<Long, Run>> byLane = new HashMap<>();
     private Set<Long> touched = new LinkedHashSet<>();
     private int parkedMessages;
     private int failedHeads;
@@ -42,18 +40,18 @@ public final class Lanes {
 
     void added(Run run) {
         if (run.lane() != 0) {
-            firsts.computeIfAbsent(run.lane(), lane -> new TreeSet<>()).add(run.first());
+            byLane.computeIfAbsent(run.lane(), lane -> new TreeMap<>()).put(run.first(), run);
             touched.add(run.lane());
             count(run, 1);
         }
     }
 
     void removed(Run run) {
-        TreeSet<Long> ofLane = run.lane() == 0 ? null : firsts.get(run.lane());
+        TreeMap<Long, Run> ofLane = run.lane() == 0 ? null : byLane.get(run.lane());
         if (ofLane != null) {
             ofLane.remove(run.first());
             if (ofLane.isEmpty()) {
-                firsts.remove(run.lane());
+                byLane.remove(run.lane());
             }
             touched.add(run.lane());
             count(run, -1);
@@ -70,19 +68,24 @@ public final class Lanes {
         return isResident(lane) || spilled.hasLane(lane);
     }
 
+    /** Whether no lane is resident. */
+    public boolean isEmpty() {
+        return byLane.isEmpty();
+    }
+
     boolean isResident(long lane) {
-        return firsts.containsKey(lane);
+        return byLane.containsKey(lane);
     }
 
     /** The runs of a lane, by offset; none unless it is resident. */
     List<Run> residentRuns(long lane) {
-        TreeSet<Long> ofLane = firsts.get(lane);
-        return ofLane == null ? List.of() : ofLane.stream().map(this::run).toList();
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
+        return ofLane == null ? List.of() : List.copyOf(ofLane.values());
     }
 
     /** Whether the lane is resident and no longer than this. */
     public boolean fits(long lane, int maxRuns, int maxMessages) {
-        TreeSet<Long> ofLane = firsts.get(lane);
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
         return ofLane != null
                 && ofLane.size() <= maxRuns
                 && residentRuns(lane).stream().mapToLong(Run::count).sum() <= maxMessages;
@@ -91,14 +94,14 @@ public final class Lanes {
     /** What an operator wants to know. */
     public LaneCounts counts() {
         SpillCounts more = spilled.counts();
-        return new LaneCounts(firsts.size() + more.lanes(), failedHeads + more.lanes(), parkedMessages + more.parked());
+        return new LaneCounts(byLane.size() + more.lanes(), failedHeads + more.lanes(), parkedMessages + more.parked());
     }
 
     /** The lane's first outstanding offset, -1 if it is free. */
     public long head(long lane) {
-        TreeSet<Long> ofLane = firsts.get(lane);
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
         if (ofLane != null) {
-            return ofLane.first();
+            return ofLane.firstKey();
         }
         List<Run> runs = spilled.lane(lane);
         return runs.isEmpty() ? -1 : runs.get(0).first();
@@ -107,11 +110,11 @@ public final class Lanes {
     /** The lane's outstanding messages behind {@code offset}, in order, at most {@code most}. */
     public List<OffsetRange> behind(long lane, long offset, int most) {
         List<OffsetRange> found = new ArrayList<>();
-        TreeSet<Long> ofLane = firsts.get(lane);
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
         Iterator<Run> runs = ofLane == null
                 ? spilled.lane(lane).iterator()
-                : ofLane.tailSet(Objects.requireNonNullElse(ofLane.floor(offset), Long.MAX_VALUE), true).stream()
-                        .map(this::run)
+                : ofLane.tailMap(Objects.requireNonNullElse(ofLane.floorKey(offset), Long.MAX_VALUE), true)
+                        .values()
                         .iterator();
         int left = most;
         while (runs.hasNext()) {
@@ -141,9 +144,9 @@ public final class Lanes {
         }
         touched = new LinkedHashSet<>();
         for (long lane : lanes) {
-            TreeSet<Long> ofLane = firsts.get(lane);
+            TreeMap<Long, Run> ofLane = byLane.get(lane);
             if (ofLane != null) {
-                settle(run(ofLane.first()), ofLane, readyAtMs, changes);
+                settle(ofLane.firstEntry().getValue(), ofLane, readyAtMs, changes);
             }
         }
         touched.clear();
@@ -154,7 +157,7 @@ public final class Lanes {
         touched.clear();
     }
 
-    private void settle(Run head, NavigableSet<Long> ofLane, long readyAtMs, OutstandingTable.Changes changes) {
+    private void settle(Run head, TreeMap<Long, Run> ofLane, long readyAtMs, OutstandingTable.Changes changes) {
         if (head.isParked()) {
             Run next = head.part(head.first(), head.first() + 1);
             table.replace(next, next.waiting(next.attempt(), readyAtMs), changes);
@@ -170,10 +173,9 @@ public final class Lanes {
     }
 
     /** Runs behind the head that are not parked. */
-    private List<Run> front(Run head, NavigableSet<Long> ofLane) {
+    private List<Run> front(Run head, TreeMap<Long, Run> ofLane) {
         List<Run> front = new ArrayList<>();
-        for (long first : ofLane.tailSet(head.first(), false)) {
-            Run run = run(first);
+        for (Run run : ofLane.tailMap(head.first(), false).values()) {
             if (run.isParked()) {
                 break;
             }
@@ -186,15 +188,16 @@ public final class Lanes {
     private void alignFront(Run head, List<Run> front, OutstandingTable.Changes changes) {
         List<Run> together = new ArrayList<>(List.of(head));
         boolean broken = false;
+        long until = head.deadlineMs();
         for (Run run : front) {
             broken |= !run.leased() || run.leaseId() != head.leaseId();
             if (broken) {
                 park(run, changes);
             } else {
                 together.add(run);
+                until = Math.max(until, run.deadlineMs());
             }
         }
-        long until = together.stream().mapToLong(Run::deadlineMs).max().orElse(head.deadlineMs());
         for (Run run : together) {
             if (run.deadlineMs() != until) {
                 table.replace(run, run.until(until), changes);
@@ -204,14 +207,5 @@ public final class Lanes {
 
     private void park(Run run, OutstandingTable.Changes changes) {
         table.replace(run, run.parkedAgain(), changes);
-    }
-
-    private Run run(long first) {
-        @Nullable Run run = table.startingAt(first);
-        if (run == null) {
-            throw new IllegalStateException(
-                    "a FIFO message group refers to offset " + first + ", but no run starts there");
-        }
-        return run;
     }
 }

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * change first makes the runs it touches resident.
  */
 public final class OutstandingTable {
-    static final Comparator<Run> BY_DEADLINE =
-            Comparator.comparingLong(Run::deadlineMs).thenComparingLong(Run::first);
+    static final Comparator<Run> BY_DEADLINE = (one, other) -> one.deadlineMs() != other.deadlineMs()
+            ? Long.compare(one.deadlineMs(), other.deadlineMs())
+            : Long.compare(one.first(), other.first());
 
     /** Receives the table's own changes. */
     interface Changes {
@@ -252,11 +253,6 @@ public final class OutstandingTable {
         add(now, changes);
     }
 
-    @Nullable
-    Run startingAt(long first) {
-        return byOffset.get(first);
-    }
-
     private NavigableMap<Long, Run> overlapping(long from, long to) {
         Map.Entry<Long, Run> floor = byOffset.floorEntry(from);
         long start = floor != null && floor.getValue().end() > from ? floor.getKey() : from;
@@ -282,8 +278,7 @@ public final class OutstandingTable {
 
     private void delete(Run run) {
         byOffset.remove(run.first());
-        waiting.remove(run);
-        leased.remove(run);
+        (run.leased() ? leased : waiting).remove(run);
         leasedMessages -= run.leased() ? run.count() : 0;
         messages -= run.count();
         lanes.removed(run);
