@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Runs an idempotent listener for one push consumer so that its threads rarely wait for a commit. The keys of queued messages are
  * claimed ahead in batches, and a success is reported in the background, before the message is acknowledged.
  *
- * <p>A claim whose listener has not started must cost no message an attempt. It is therefore released after {@link #MAX_HOLD}, which
- * other deliveries of the key outwait, and taken only if it expires before its message's lease, in case this consumer dies. Thread-safe.
+ * <p>A claim whose listener has not started should cost no message an attempt. It is therefore released after {@link #MAX_HOLD},
+ * half of what other deliveries of the key wait by default, and taken only if it expires before its message's lease, in case this consumer dies. Thread-safe.
  */
 public final class ClaimPipeline {
     private static final Duration MAX_HOLD = Duration.ofMillis(500);
