@@ -185,7 +185,7 @@ public final class CrashSimulation {
         List<AppendRequest> requests = new ArrayList<>();
         models.forEach((group, model) -> requests.add(
                 new AppendRequest(log().view(group).index(), next(model), random.nextBoolean(), Urgency.ORDINARY)));
-        threads.runAll(requests);
+        threads.runTogether(requests);
         requests.forEach(Request::await);
         if (requests.stream().anyMatch(LogRequest::sync)) {
             allSynced();
@@ -231,7 +231,7 @@ public final class CrashSimulation {
                     ballots.add(ballot(group, possible));
                 }
             });
-            threads.runAll(ballots);
+            threads.runTogether(ballots);
             ballots.forEach(Request::await);
             ballots.forEach(ballot -> settled(Objects.requireNonNull(votes.get(ballot.group))));
         }

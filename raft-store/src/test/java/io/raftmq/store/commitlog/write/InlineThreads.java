@@ -32,7 +32,7 @@ public final class InlineThreads implements LogThreads {
 
     @Override
     public void run(Request request) {
-        runAll(List.of(request));
+        runTogether(List.of(request));
         if (request instanceof ReclaimRequest) {
             int steps = 0;
             while (core().reclaim()) {
@@ -45,7 +45,7 @@ public final class InlineThreads implements LogThreads {
     }
 
     /** As if all of them had waited for the writer at the same time. */
-    void runAll(List<? extends Request> requests) {
+    void runTogether(List<? extends Request> requests) {
         core().execute(List.copyOf(requests));
     }
 
