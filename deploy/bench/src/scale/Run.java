@@ -46,10 +46,10 @@ final class Run {
         int victim = partitions.metadataLeader();
         int observed = victim % Nodes.IDS.size() + 1;
         Nodes.Footprint empty = nodes.footprint(observed);
-        print("%-46s %8s %10s %9s", "phase", "seconds", "elections", "needless");
+        print("%-48s %8s %10s %9s", "phase", "seconds", "elections", "needless");
         phase("create, until all have a leader", NONE, () -> {
             partitions.create();
-            await(pollMillis,  () -> partitions.describe().stream().allMatch(each -> each.leader() > 0));
+            await(pollMillis, () -> partitions.describe().stream().allMatch(each -> each.leader() > 0));
         });
         phase("balance the leaders", NONE, this::awaitPreferredLeaders);
         phase("write to each", NONE, partitions::write);
@@ -70,6 +70,14 @@ final class Run {
         });
         double restart = phase("restart it, until it is ready", NONE, () -> nodes.cluster("restart", "" + victim));
         phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+        phase("freeze node " + victim + ", until each acknowledges a write", each -> each.leader() == victim, () -> {
+            nodes.cluster("pause", "" + victim);
+            partitions.write();
+        });
+        phase("resume it, and balance the leaders", NONE, () -> {
+            nodes.cluster("resume", "" + victim);
+            awaitPreferredLeaders();
+        });
         phase("read each", NONE, partitions::read);
         boolean trimmed = trim();
 
@@ -180,7 +188,7 @@ final class Run {
         }
         before = after;
         needlessElections += needless;
-        print("%-46s %8.1f %,10d %,9d", name, seconds, elections, needless);
+        print("%-48s %8.1f %,10d %,9d", name, seconds, elections, needless);
         return seconds;
     }
 

@@ -43,6 +43,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private static final Duration ATTEND_EVERY = Duration.ofMillis(500);
     /** While much changes together, as when a large topic is made, all partitions are looked at no more often. */
     private static final Duration LOOK_APART = Duration.ofMillis(50);
+    /** Lengthens that for many replicas, up to {@link #ATTEND_EVERY}. */
+    private static final Duration LOOK_APART_PER_REPLICA = Duration.ofNanos(100_000);
 
     private static final Duration EXPIRE_EVERY = Duration.ofMillis(500);
     private static final Duration BALANCE_EVERY = Duration.ofSeconds(2);
@@ -145,7 +147,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     /** The metadata changed; what follows from it is done soon. */
     public void metadataChanged() {
         if (reconcileSoon.compareAndSet(false, true)) {
-            long rest = LOOK_APART.toNanos() - (nanos() - lookedNanos);
+            long scaled = Math.min(
+                    ATTEND_EVERY.toNanos(),
+                    LOOK_APART_PER_REPLICA.toNanos() * partitions.all().size());
+            long rest = Math.max(LOOK_APART.toNanos(), scaled) - (nanos() - lookedNanos);
             after(Math.max(0, rest), () -> {
                 reconcileSoon.set(false);
                 attend();

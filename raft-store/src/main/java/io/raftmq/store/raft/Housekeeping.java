@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long TICK_MILLIS = 100;
+    private static final int GROUPS_PER_TICK = 1_000;
 
     private final String node;
     private final ScheduledExecutorService clock;
@@ -25,8 +27,8 @@ final class Housekeeping implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
-        every(TICK_MILLIS, () -> groups.forEach(HostedGroup::tick));
-        every(TICK_MILLIS, new TrimRounds(state, groups, flushInterval)::run);
+        every(TICK_MILLIS, scan(groups, () -> groups.forEach(HostedGroup::tick)));
+        every(TICK_MILLIS, scan(groups, new TrimRounds(state, groups, flushInterval)::run));
         every(flushInterval.toMillis(), state::flushIfRoom);
     }
 
@@ -41,6 +43,17 @@ final class Housekeeping implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Spaces {@code work}, which visits all groups, by one tick for each thousand of them, so that its CPU time does not grow. */
+    private static Runnable scan(Collection<HostedGroup> groups, Runnable work) {
+        AtomicInteger ticks = new AtomicInteger();
+        return () -> {
+            if (ticks.incrementAndGet() >= groups.size() / GROUPS_PER_TICK) {
+                ticks.set(0);
+                work.run();
+            }
+        };
     }
 
     private void every(long millis, Runnable work) {

@@ -11,6 +11,7 @@ import io.raftmq.store.EventLoops;
 import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.liveness.ReplicaElections;
+import io.raftmq.store.transport.liveness.TimeoutScale;
 import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.NodeNetwork;
 import io.raftmq.store.transport.net.Reply;
@@ -68,8 +69,8 @@ public final class RaftTransport implements AutoCloseable {
         this.copyPace = new CopyPace(options.copyBytesPerSecond(), System::nanoTime);
         this.lanes = new Lanes(self.port());
         this.appendEntries = new AppendEntriesHandler(lanes.entries, lanes.urgent);
-        this.liveness = new NodeLiveness(self);
-        this.elections = new ElectionDirector(self, liveness::isSuspect, this::keepInTouch, lanes.elections);
+        this.elections = new ElectionDirector(self, this::isSuspect, this::keepInTouch, lanes.elections);
+        this.liveness = new NodeLiveness(self, elections.timeoutScale());
         this.network = new NodeNetwork(
                 options.connections(),
                 eventLoops,
@@ -164,6 +165,14 @@ public final class RaftTransport implements AutoCloseable {
     ReplicaElections direct(
             Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
         return elections.add(node, voters, firstLeader, showLeader);
+    }
+
+    TimeoutScale timeoutScale() {
+        return elections.timeoutScale();
+    }
+
+    private boolean isSuspect(NodeAddress peer) {
+        return liveness.isSuspect(peer);
     }
 
     private void keepInTouch(NodeAddress peer) {

@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.raftmq.store.transport.frame.MessageType;
 import io.raftmq.store.transport.liveness.RetryScheduler;
+import io.raftmq.store.transport.liveness.TimeoutScale;
 import io.raftmq.store.transport.net.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -139,7 +140,7 @@ final class TransportRpcClient implements RpcClient {
         if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
             nudger.onSending(append);
         }
-        long timeout = timeoutFor(request, timeoutMillis);
+        long timeout = timeoutFor(request, timeoutMillis, to.timeoutScale());
         RaftNodeOptions node = options;
         if (node == null || !node.isCopy(whole)) {
             send(to, endpoint, whole, timeout, executor, reply);
@@ -228,9 +229,16 @@ final class TransportRpcClient implements RpcClient {
         }
     }
 
-    /** A vote is worth nothing once the candidate has tried again. */
-    private static long timeoutFor(Object request, long timeoutMillis) {
-        return request instanceof RequestVoteRequest ? Math.min(timeoutMillis, VOTE_TIMEOUT_MILLIS) : timeoutMillis;
+    /**
+     * A vote is worth nothing once the candidate has tried again. Entries wait behind those of the node's other groups, and sending
+     * them again would lengthen that queue.
+     */
+    private static long timeoutFor(Object request, long timeoutMillis, TimeoutScale scale) {
+        if (request instanceof RequestVoteRequest) {
+            return Math.min(timeoutMillis, scale.of(VOTE_TIMEOUT_MILLIS));
+        }
+        boolean entries = request instanceof AppendEntriesRequest append && !MessageType.isHeartbeat(append);
+        return entries ? scale.of(timeoutMillis) : timeoutMillis;
     }
 
     /**

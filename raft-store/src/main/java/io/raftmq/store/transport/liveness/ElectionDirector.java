@@ -41,12 +41,13 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final Consumer<NodeAddress> keepInTouch;
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
+    private final TimeoutScale scale = new TimeoutScale(replicas::size);
     private final AtomicLong started = new AtomicLong();
     private final ScheduledThreadPoolExecutor clock;
     // On the clock's thread:
-    private final ElectionTurns turns = new ElectionTurns();
+    private final ElectionTurns turns = new ElectionTurns(scale);
     /** For replicas that seem to have no quorum. They try, for that may be wrong, but take no turn from the others. */
-    private final ElectionTurns hopelessTurns = new ElectionTurns();
+    private final ElectionTurns hopelessTurns = new ElectionTurns(scale);
 
     private boolean passing;
 
@@ -76,7 +77,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
      */
     public ReplicaElections add(
             Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
-        ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, System::nanoTime);
+        ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, scale, System::nanoTime);
         long number = started.incrementAndGet();
         if (firstLeader != null) {
             replica.giveHeadStart(firstLeader, () -> started.get() - number);
@@ -87,6 +88,11 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
             onWorker(() -> review(replica));
         }
         return replica;
+    }
+
+    /** Follows the number of replicas that were added and not removed. */
+    public TimeoutScale timeoutScale() {
+        return scale;
     }
 
     /** A replica is about to stop. */
@@ -247,6 +253,8 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final class Candidacy implements ElectionTurns.Candidate {
         private final ReplicaElections replica;
         private final long retryMillis;
+        /** There was no reason to stand any more when the turn came, as after a suspicion that has passed. */
+        private volatile boolean withdrawn;
 
         Candidacy(ReplicaElections replica, long retryMillis) {
             this.replica = replica;
@@ -255,7 +263,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
         @Override
         public boolean isSettled() {
-            return replica.isSettled();
+            return withdrawn || replica.isSettled();
         }
 
         @Override
@@ -272,7 +280,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         public void turnComes(boolean needed) {
             replica.attemptBegins(System.nanoTime(), retryMillis);
             if (needed) {
-                onWorker(replica::standForElection);
+                onWorker(() -> withdrawn = !replica.standForElection());
                 after(retryMillis, () -> onWorker(() -> review(replica)));
             }
         }

@@ -49,20 +49,25 @@ final class ElectionTurns {
             this.sinceNanos = sinceNanos;
         }
 
-        boolean isOver(long nowNanos) {
+        boolean isOver(long nowNanos, TimeoutScale scale) {
             askedForVotes |= candidate.isAskingForVotes();
             long elapsed = nowNanos - sinceNanos;
             return candidate.isSettled()
                     || candidate.isRefused()
-                    || elapsed >= LONGEST_NANOS
-                    || (elapsed >= ANSWERED_NANOS && !askedForVotes);
+                    || elapsed >= scale.of(LONGEST_NANOS)
+                    || (elapsed >= scale.of(ANSWERED_NANOS) && !askedForVotes);
         }
     }
 
     private final PriorityQueue<Waiting> line =
             new PriorityQueue<>(Comparator.comparingInt(Waiting::place).thenComparingLong(Waiting::number));
     private final List<UnderWay> underWay = new ArrayList<>();
+    private final TimeoutScale scale;
     private long asked;
+
+    ElectionTurns(TimeoutScale scale) {
+        this.scale = scale;
+    }
 
     /** @param place the candidate's rank among its group's voters, and more once it tried in vain */
     void ask(Candidate candidate, int place) {
@@ -71,7 +76,7 @@ final class ElectionTurns {
 
     /** Gives the next their turn, as far as there is room. */
     void pass(long nowNanos) {
-        underWay.removeIf(turn -> turn.isOver(nowNanos));
+        underWay.removeIf(turn -> turn.isOver(nowNanos, scale));
         while (underWay.size() < AT_ONCE && !line.isEmpty()) {
             Candidate next = line.remove().candidate();
             boolean needed = !next.isSettled();

@@ -24,14 +24,17 @@ public final class FailureDetector {
 
     private final long silenceNanos;
     private final long blackoutNanos;
+    private final TimeoutScale scale;
     private final Map<NodeAddress, PeerHealth> peers = new ConcurrentHashMap<>();
     private long lastTickNanos;
 
     /**
      * @param silenceNanos a peer not heard for longer is suspect
      * @param blackoutNanos two ticks further apart mean that this process was paused
+     * @param scale lengthens both
      */
-    public FailureDetector(long silenceNanos, long blackoutNanos, long nowNanos) {
+    public FailureDetector(long silenceNanos, long blackoutNanos, TimeoutScale scale, long nowNanos) {
+        this.scale = scale;
         this.silenceNanos = silenceNanos;
         this.blackoutNanos = blackoutNanos;
         this.lastTickNanos = nowNanos;
@@ -86,7 +89,7 @@ public final class FailureDetector {
     /** How long this process was paused if it is now {@code nowNanos}, before {@link #tick} is told; 0 if it was not. */
     public synchronized long blackoutAt(long nowNanos) {
         long gap = nowNanos - lastTickNanos;
-        return gap > blackoutNanos ? gap : 0;
+        return gap > scale.of(blackoutNanos) ? gap : 0;
     }
 
     /** To be called regularly, to notice blackouts. */
@@ -95,7 +98,7 @@ public final class FailureDetector {
         lastTickNanos = nowNanos;
         List<Change> changes = new ArrayList<>();
         peers.forEach((peer, health) -> {
-            if ((blackout || health.isUnread(nowNanos, blackoutNanos)) && health.onBlackout()) {
+            if ((blackout || health.isUnread(nowNanos, scale.of(blackoutNanos))) && health.onBlackout()) {
                 changes.add(new Change(peer, true));
             }
         });
@@ -108,7 +111,7 @@ public final class FailureDetector {
      */
     public synchronized List<Change> judge(NodeAddress peer, long nowNanos) {
         PeerHealth health = peers.get(peer);
-        return health == null ? List.of() : change(peer, health, health.onTurn(nowNanos, silenceNanos));
+        return health == null ? List.of() : change(peer, health, health.onTurn(nowNanos, scale.of(silenceNanos)));
     }
 
     /**

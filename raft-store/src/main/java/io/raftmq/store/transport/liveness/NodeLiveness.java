@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Which peers of this node seem alive, and what time it is there. Peers are judged by everything that comes from them:
  * pings every 100 ms see to it that something does. A broken connection makes a peer suspect at once, silence after
- * 450 ms, and so does a {@linkplain DiskHealth disk that hangs}. Thread-safe.
+ * 450 ms or {@linkplain TimeoutScale longer}, and so does a {@linkplain DiskHealth disk that hangs}. Thread-safe.
  */
 public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
@@ -43,9 +43,9 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private final ScheduledFuture<?> ticking;
 
     /** Begins to judge. */
-    public NodeLiveness(NodeAddress self) {
+    public NodeLiveness(NodeAddress self, TimeoutScale scale) {
         this.self = self;
-        this.detector = new FailureDetector(SILENCE_NANOS, BLACKOUT_NANOS, System.nanoTime());
+        this.detector = new FailureDetector(SILENCE_NANOS, BLACKOUT_NANOS, scale, System.nanoTime());
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("raft-" + self.port() + "-liveness", true));
         this.ticking = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);

@@ -40,15 +40,20 @@ final class PeerHealth {
         return suspect && connections > 0 && become(false);
     }
 
-    /** All that had come from the peer was read. */
+    /**
+     * All that had come from the peer was read, and it was pinged. A late turn means that no ping was sent meanwhile, so the time
+     * since the previous turn counts as half of the permitted silence at most.
+     */
     boolean onTurn(long nowNanos, long silenceNanos) {
+        long unpinged = Math.min(nowNanos - lastTurnNanos, nowNanos - lastHeardNanos);
+        lastHeardNanos += Math.max(0, unpinged - silenceNanos / 2);
         lastTurnNanos = nowNanos;
         return nowNanos - lastHeardNanos > silenceNanos && become(true);
     }
 
     /** Whether nobody looked for so long what came from the peer. */
     boolean isUnread(long nowNanos, long blackoutNanos) {
-        return nowNanos - lastTurnNanos > blackoutNanos;
+        return nowNanos - lastTurnNanos > blackoutNanos && nowNanos - lastHeardNanos > blackoutNanos;
     }
 
     /** This node itself did nothing for a while: it knows nothing of the peer until it hears from it again. */

@@ -61,6 +61,7 @@ public final class ReplicaElections {
     /** Since a leader was last seen to be well. */
     private volatile boolean hasLed;
 
+    private final TimeoutScale scale;
     private final LongSupplier clock;
     private volatile long lastWellNanos;
     /** Who asked for this replica's vote since a leader was heard, or was handed the lead by this one, and when. */
@@ -96,11 +97,12 @@ public final class ReplicaElections {
             Collection<PeerId> voters,
             Predicate<NodeAddress> isSuspect,
             Consumer<String> showLeader,
+            TimeoutScale scale,
             LongSupplier clock) {
+        this.scale = scale;
         this.clock = clock;
         this.lastWellNanos = clock.getAsLong();
         this.unrestNanos = lastWellNanos - UNREST_NANOS;
-        this.askedNanos = lastWellNanos - 2 * COLLECTING_NANOS;
         this.leaderHeardNanos = lastWellNanos;
         this.nextAttemptNanos = lastWellNanos;
         this.group = node.getGroupId();
@@ -111,13 +113,13 @@ public final class ReplicaElections {
         String name = node.getNodeId().toString();
         this.election = FirableTimers.find(FirableTimers.ELECTION + name);
         this.stepDown = FirableTimers.find(FirableTimers.STEP_DOWN + name);
-        useDelays(election, ELECTION_MIN_MILLIS, ELECTION_MAX_MILLIS);
-        useDelays(FirableTimers.find(FirableTimers.VOTE + name), VOTE_MIN_MILLIS, VOTE_MAX_MILLIS);
+        useDelays(election, ELECTION_MIN_MILLIS, ELECTION_MAX_MILLIS, TimeoutScale.NONE);
+        useDelays(FirableTimers.find(FirableTimers.VOTE + name), VOTE_MIN_MILLIS, VOTE_MAX_MILLIS, scale);
     }
 
-    private static void useDelays(@Nullable FirableTimer timer, long minMillis, long maxMillis) {
+    private static void useDelays(@Nullable FirableTimer timer, long minMillis, long maxMillis, TimeoutScale scale) {
         if (timer != null) {
-            timer.useDelays(() -> ThreadLocalRandom.current().nextLong(minMillis, maxMillis));
+            timer.useDelays(() -> scale.of(ThreadLocalRandom.current().nextLong(minMillis, maxMillis)));
         }
     }
 
@@ -236,7 +238,7 @@ public final class ReplicaElections {
      * does not keep them out by asking again.
      */
     private void noteCollector(NodeAddress candidate, long nowNanos) {
-        if (nowNanos - askedNanos >= 2 * COLLECTING_NANOS) {
+        if (collector == null || nowNanos - askedNanos >= 2 * scale.of(COLLECTING_NANOS)) {
             askedNanos = nowNanos;
             collector = candidate;
         }
@@ -274,7 +276,9 @@ public final class ReplicaElections {
     /** Whether another collects votes, as far as this replica knows. */
     private boolean isAnotherCollecting() {
         NodeAddress candidate = collector;
-        return candidate != null && clock.getAsLong() - askedNanos < COLLECTING_NANOS && !isSuspect.test(candidate);
+        return candidate != null
+                && clock.getAsLong() - askedNanos < scale.of(COLLECTING_NANOS)
+                && !isSuspect.test(candidate);
     }
 
     private void noteUnrest(long nowNanos) {
@@ -296,7 +300,6 @@ public final class ReplicaElections {
         leaderHeardNanos = clock.getAsLong();
         if (collector != null) {
             collector = null;
-            askedNanos = leaderHeardNanos - 2 * COLLECTING_NANOS;
         }
         if (firstLeader != null) {
             firstLeader = null;
@@ -384,11 +387,9 @@ public final class ReplicaElections {
                 .count();
     }
 
-    /** Stands for election, if there is still a reason. Blocks on the group's lock and log. */
-    void standForElection() {
-        if (election != null && !stopped && isLeaderLeaseVoid() && !isAnotherCollecting()) {
-            election.fireNow();
-        }
+    /** Stands for election, and returns false if there is no reason any more. Blocks on the group's lock and log. */
+    boolean standForElection() {
+        return election != null && !stopped && isLeaderLeaseVoid() && !isAnotherCollecting() && election.fireNow();
     }
 
     /** Steps down through JRaft's own check of dead nodes. Blocks on the group's lock. */

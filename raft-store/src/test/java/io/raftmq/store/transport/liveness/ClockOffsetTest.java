@@ -40,7 +40,7 @@ class ClockOffsetTest {
     }
 
     private static long offset(long own, long... others) {
-        FailureDetector detector = new FailureDetector(1, 1, 0);
+        FailureDetector detector = new FailureDetector(1, 1, TimeoutScale.NONE, 0);
         for (int i = 0; i < others.length; i++) {
             NodeAddress peer = new NodeAddress("peer", i + 1);
             detector.onUp(peer, 0);

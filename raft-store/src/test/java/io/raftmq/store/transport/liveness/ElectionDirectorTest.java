@@ -11,6 +11,7 @@ import io.raftmq.store.transport.net.NodeAddress;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,47 @@ class ElectionDirectorTest {
                 next = stood.poll(30, TimeUnit.SECONDS);
             }
             assertThat(next).as("the first in line has had its time").isEqualTo(waits);
+        } finally {
+            timers.forEach(Timer::stop);
+        }
+    }
+
+    @Test
+    void timeoutsFollowTheNumberOfRunningReplicas() {
+        try (ElectionDirector director =
+                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
+            IntStream.range(0, 1_000).forEach(i -> director.add(follower("g2-" + i), VOTERS, null, follower -> {}));
+            assertThat(director.timeoutScale().of(450)).isEqualTo(900);
+            IntStream.range(0, 900).forEach(i -> director.remove("g2-" + i));
+            assertThat(director.timeoutScale().of(450)).isEqualTo(450);
+        }
+    }
+
+    @Test
+    void groupsWithoutAQuorumTakeNoTurnFromTheOthers() throws Exception {
+        PeerId lost = new PeerId("127.0.0.1", 9704);
+        suspects.add(address(LEADER));
+        suspects.add(address(lost));
+        String able = IntStream.range(0, 100)
+                .mapToObj(number -> "g1-" + number)
+                .filter(group -> !whereThisNodeIsSecond().contains(group))
+                .findFirst()
+                .orElseThrow();
+        List<Timer> timers = new ArrayList<>();
+        try (ElectionDirector director =
+                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
+            int hopeless = 1_000;
+            for (int i = 0; i < hopeless; i++) {
+                timers.add(electionOf("g2-" + i));
+                director.add(follower("g2-" + i), List.of(SELF, LEADER, lost), null, follower -> {});
+            }
+            timers.add(electionOf(able));
+            director.add(follower(able), VOTERS, null, follower -> {});
+            int before = 0;
+            while (!able.equals(Objects.requireNonNull(stood.poll(30, TimeUnit.SECONDS)))) {
+                before++;
+            }
+            assertThat(before).isLessThan(hopeless);
         } finally {
             timers.forEach(Timer::stop);
         }

@@ -7,7 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ElectionTurnsTest {
-    private final ElectionTurns turns = new ElectionTurns();
+    private int replicas;
+    private final ElectionTurns turns = new ElectionTurns(new TimeoutScale(() -> replicas));
     private final List<Replica> stood = new ArrayList<>();
     private final List<Replica> spared = new ArrayList<>();
 
@@ -84,6 +85,20 @@ class ElectionTurnsTest {
         turns.pass(ElectionTurns.LONGEST_NANOS - 1);
         assertThat(stood).isEqualTo(slow);
         turns.pass(ElectionTurns.LONGEST_NANOS);
+        assertThat(turns.isAnyoneWaiting()).isFalse();
+    }
+
+    @Test
+    void slowResponsesAdmitNoMoreCandidatesOnANodeWithManyReplicas() {
+        replicas = 5_000;
+        List<Replica> slow = ask(ElectionTurns.AT_ONCE, 0);
+        ask(1, 0);
+        turns.pass(0);
+        turns.pass(10 * ElectionTurns.ANSWERED_NANOS - 1);
+        slow.forEach(replica -> replica.askingForVotes = true);
+        turns.pass(10 * ElectionTurns.LONGEST_NANOS - 1);
+        assertThat(stood).isEqualTo(slow);
+        turns.pass(10 * ElectionTurns.LONGEST_NANOS);
         assertThat(turns.isAnyoneWaiting()).isFalse();
     }
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.transport.liveness.FailureDetector.Change;
 import io.raftmq.store.transport.net.NodeAddress;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureDetectorTest {
     private static final NodeAddress SELF = new NodeAddress("10.0.0.1", 1);
@@ -16,7 +19,8 @@ class FailureDetectorTest {
     private static final long MILLI = 1_000_000;
     private static final long DAY = 86_400_000;
 
-    private final FailureDetector detector = new FailureDetector(450, 1_000, 0);
+    private int replicas;
+    private final FailureDetector detector = new FailureDetector(450, 1_000, new TimeoutScale(() -> replicas), 0);
 
     @Test
     void knowsNothingAgainstAStranger() {
@@ -36,7 +40,7 @@ class FailureDetectorTest {
     void suspectsASilentPeerUntilItIsHeard() {
         detector.onUp(A, 0);
         detector.onHeard(A, 100);
-        assertThat(detector.judge(A, 550)).isEmpty();
+        assertThat(judgeRegularly(100, 550)).isEmpty();
         assertThat(detector.judge(A, 551)).containsExactly(new Change(A, true));
         assertThat(detector.judge(A, 600)).isEmpty();
         assertThat(detector.onHeard(A, 601)).containsExactly(new Change(A, false));
@@ -46,8 +50,59 @@ class FailureDetectorTest {
     @Test
     void givesAWatchedPeerTheUsualTimeToBeHeard() {
         detector.watch(A, 100);
-        assertThat(detector.judge(A, 500)).isEmpty();
+        assertThat(judgeRegularly(100, 500)).isEmpty();
         assertThat(detector.judge(A, 600)).containsExactly(new Change(A, true));
+    }
+
+    @Test
+    void aPeerThatWasNotPingedBecauseTheLoopWasBusyGetsTimeToAnswer() {
+        detector.onUp(A, 0);
+        assertThat(detector.judge(A, 900)).isEmpty();
+        assertThat(judgeRegularly(900, 1_125)).isEmpty();
+        assertThat(detector.judge(A, 1_126)).containsExactly(new Change(A, true));
+    }
+
+    @Test
+    void aLoopThatIsAlwaysLateStillFindsASilentPeer() {
+        detector.onUp(A, 0);
+        assertThat(detector.judge(A, 900)).isEmpty();
+        assertThat(detector.judge(A, 1_800)).isEmpty();
+        assertThat(detector.judge(A, 2_700)).containsExactly(new Change(A, true));
+    }
+
+    @Test
+    void aPeerThatIsHeardStaysHealthyWhileItsTurnWaitsInTheLoopsQueue() {
+        detector.onUp(A, 0);
+        for (long now = 500; now <= 3_000; now += 500) {
+            detector.onHeard(A, now);
+            assertThat(detector.tick(now + 1)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 450, 1000", "1000, 900, 2000", "5000, 4500, 10000", "50000, 4500, 10000"})
+    void aNodeWithManyReplicasToleratesLongerSilencesAndPauses(int running, long silence, long pause) {
+        replicas = running;
+        detector.onUp(A, 0);
+        assertThat(judgeRegularly(0, silence)).isEmpty();
+        assertThat(detector.judge(A, silence + 1)).containsExactly(new Change(A, true));
+        assertThat(detector.blackoutAt(pause)).isZero();
+        assertThat(detector.blackoutAt(pause + 1)).isPositive();
+
+        detector.onHeard(A, pause);
+        assertThat(detector.onDown(A))
+                .as("a broken connection needs no timeout")
+                .containsExactly(new Change(A, true));
+    }
+
+    /** Judges A every 100 ns, and at {@code to}. */
+    private List<Change> judgeRegularly(long from, long to) {
+        List<Change> changes = new ArrayList<>();
+        for (long now = from; now < to; now += 100) {
+            changes.addAll(detector.judge(A, now));
+        }
+        changes.addAll(detector.judge(A, to));
+        return changes;
     }
 
     @Test

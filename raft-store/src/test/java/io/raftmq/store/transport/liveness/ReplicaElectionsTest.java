@@ -28,6 +28,7 @@ class ReplicaElectionsTest {
     private final List<String> shown = new ArrayList<>();
     private final Set<NodeAddress> suspects = new HashSet<>();
     private State state = State.STATE_FOLLOWER;
+    private int replicas;
     private long now;
 
     @Test
@@ -122,6 +123,17 @@ class ReplicaElectionsTest {
         assertThat(voter.mayAttempt(now)).isFalse();
         suspects.add(ReplicaElections.addressOf(THIRD));
         assertThat(voter.mayAttempt(now)).as("the candidate is dead").isTrue();
+    }
+
+    @Test
+    void aCandidateGetsLongerOnANodeWithManyReplicas() {
+        replicas = 5_000;
+        ReplicaElections voter = replica(State.STATE_FOLLOWER);
+        voter.onVoteAsked(THIRD.toString(), false);
+        now += TimeUnit.MILLISECONDS.toNanos(5_999);
+        assertThat(voter.mayAttempt(now)).isFalse();
+        now += TimeUnit.MILLISECONDS.toNanos(1);
+        assertThat(voter.mayAttempt(now)).isTrue();
     }
 
     @Test
@@ -286,6 +298,12 @@ class ReplicaElectionsTest {
                     case "getLastLogIndex" -> LAST_INDEX;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        return new ReplicaElections(node, List.of(SELF, OTHER, THIRD), suspects::contains, shown::add, () -> now);
+        return new ReplicaElections(
+                node,
+                List.of(SELF, OTHER, THIRD),
+                suspects::contains,
+                shown::add,
+                new TimeoutScale(() -> replicas),
+                () -> now);
     }
 }
