@@ -27,18 +27,24 @@ class LaneModelTest {
         run(ThreadLocalRandom.current().nextLong());
     }
 
+    @Test
+    void holdUnderFaultsWhenParkingIsLazy() {
+        simulate(5, true);
+    }
+
     static void run(long seed) {
         try {
-            simulate(seed);
+            simulate(seed, false);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("seed " + seed, e);
         }
     }
 
-    private static void simulate(long seed) {
+    private static void simulate(long seed, boolean lanesOnly) {
         Random random = new Random(seed);
         ModelCluster cluster = new ModelCluster(random);
         ModelTraits traits = new ModelTraits(random, cluster);
+        traits.lanesOnly = lanesOnly;
         Set<Long> leaseIds = new HashSet<>();
         List<ModelLaneGroup> groups = List.of(
                 new ModelLaneGroup(random, cluster, traits, "one by one", leaseIds, 0),

@@ -28,6 +28,7 @@ final class AckHandler implements ApiHandler {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submit(call, leader -> {
+                boolean hadLanes = leader.leader().hasLanes(request.getGroup());
                 leader.settle(
                         call,
                         filters.has(asked)
@@ -35,7 +36,7 @@ final class AckHandler implements ApiHandler {
                                 : leader.leader().decideAck(request, leader.nowMs()),
                         results ->
                                 AckResponse.newBuilder().addAllResults(results).build());
-                if (leader.leader().hasLanes(request.getGroup())) {
+                if (hadLanes) {
                     leader.retryPolls(); // what the ack frees is leased in its entry, which saves a commit
                 }
             });
