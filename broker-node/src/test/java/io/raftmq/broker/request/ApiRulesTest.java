@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.request.ApiRules.Rule;
 import io.raftmq.broker.request.ApiRules.Who;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FlushMode;
@@ -24,9 +27,13 @@ import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.model.User;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +41,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ApiRulesTest {
     private static final Set<ApiKey> OPEN_TO_EACH_USER = Set.of(ApiKey.METADATA, ApiKey.INIT_PRODUCER);
+    private static final Pattern NAME_FIELD = Pattern.compile("(.+_)?(group|topic|topic_uid)s?|dead_letters_of");
+
     private static final Verifier ANY = new Verifier(ByteString.EMPTY, 0, ByteString.EMPTY, ByteString.EMPTY);
 
     @ParameterizedTest
@@ -47,6 +56,69 @@ class ApiRulesTest {
                     .as("%s by a user without grants", api)
                     .isInstanceOf(InvalidRequestException.class);
         }
+    }
+
+    /** A new field that names a group or topic needs a rule, or a place in this list with the reason. */
+    @Test
+    void eachFieldThatNamesAGroupOrTopicIsChecked() throws Exception {
+        NameSet orders = new NameSet(List.of("orders"));
+        Authorizer user = asked(orders, orders, orders);
+        Set<String> unchecked = new TreeSet<>();
+        for (ApiKey api : ApiKey.values()) {
+            Rule<?> rule = ApiRules.of(api);
+            if (rule.header() == null) {
+                continue;
+            }
+            Message empty = (Message) rule.header().parseFrom(new byte[0]);
+            List<String> fields = new ArrayList<>();
+            allowed(api, naming(empty, api.name(), field -> !fields.add(field)), user);
+            for (String field : fields) {
+                try {
+                    needs(rule, naming(empty, api.name(), field::equals), user);
+                    unchecked.add(field);
+                } catch (InvalidRequestException refusal) {
+                    assertThat(refusal.code()).as(field).isEqualTo(ErrorCode.FORBIDDEN);
+                }
+            }
+        }
+        assertThat(unchecked)
+                .containsExactlyInAnyOrder(
+                        // The handler drops it, so that the read still succeeds.
+                        "FETCH.metrics_group",
+                        // Ignored: the batch's own group and topic apply.
+                        "CLAIM_BATCH.claims.group",
+                        "CLAIM_BATCH.claims.topic_uid",
+                        "CLAIM_BATCH.settlements.group",
+                        "CLAIM_BATCH.settlements.topic_uid",
+                        // A transaction belongs to the user who began it, whatever its group: see HeldAccess.
+                        "PRODUCE.transaction.producer_group",
+                        "END_TRANSACTION.producer_group",
+                        "CHECK_TRANSACTIONS.producer_group",
+                        "LIST_TRANSACTIONS.producer_group",
+                        // Only compared with the partitions that the member already owns.
+                        "SUBSCRIBE.released.topic",
+                        "SUBSCRIBE.released.topic_uid",
+                        // Only a position in the list of the groups that the user may see.
+                        "TRACE_MESSAGE.after_group");
+    }
+
+    /** A request that names "orders" in every such field, nested ones too, and "invoices" in the forbidden ones. */
+    private static Message naming(Message empty, String path, Predicate<String> forbidden) {
+        Message.Builder request = empty.toBuilder();
+        for (FieldDescriptor field : empty.getDescriptorForType().getFields()) {
+            String name = path + "." + field.getName();
+            boolean names = NAME_FIELD.matcher(field.getName()).matches();
+            Object value = switch (field.getJavaType()) {
+                case MESSAGE -> naming(request.newBuilderForField(field).build(), name, forbidden);
+                case STRING -> !names ? null : forbidden.test(name) ? "invoices" : "orders";
+                case LONG -> !names ? null : Long.valueOf(forbidden.test(name) ? 2 : 1);
+                default -> null;
+            };
+            if (value != null) {
+                request.setField(field, field.isRepeated() ? List.of(value) : value);
+            }
+        }
+        return request.build();
     }
 
     private static <Q> void askWithNothing(Rule<Q> rule) throws Exception {

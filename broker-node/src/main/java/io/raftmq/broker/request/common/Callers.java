@@ -32,6 +32,13 @@ public final class Callers {
         return rights.isAdministrator() ? HeldAccess.ALL : new HeldAccess(rights.user(), rights::mayBe);
     }
 
+    /** Whether the call may act as that group. */
+    public static boolean mayBe(Call call, MetadataImage image, String group) {
+        Principal caller = call.caller().session().principal();
+        Rights rights = caller == null ? null : caller.in(image);
+        return caller == null || (rights != null && (rights.isAdministrator() || rights.mayBe(group)));
+    }
+
     /** What the call may list: an observer sees everything. */
     public static HeldAccess listing(Call call, MetadataImage image) {
         Principal caller = call.caller().session().principal();

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
+import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.CompiledFilters;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.InvalidRequestException;
@@ -39,7 +40,7 @@ final class FetchHandler implements ApiHandler {
 
     @Override
     public void handle(Call call) {
-        FetchRequest request = call.header(FetchRequest.parser());
+        FetchRequest request = permitted(call, call.header(FetchRequest.parser()));
         InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
         Filter filter = filters.get(call, request.getFilter());
         if (filter == null) {
@@ -75,6 +76,14 @@ final class FetchHandler implements ApiHandler {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(call, leader -> leader.attemptOrPark(new FetchPoll(call, request, deadline)));
         }
+    }
+
+    /** Reading needs no grant for a group, but only the group's members may add to its counters. */
+    private FetchRequest permitted(Call call, FetchRequest request) {
+        String group = request.getMetricsGroup();
+        return group.isEmpty() || Callers.mayBe(call, partitions.image(), group)
+                ? request
+                : request.toBuilder().clearMetricsGroup().build();
     }
 
     private void commitWithPull(ReadFence fence, PartitionRuntime partition) {
