@@ -11,10 +11,17 @@ import io.raftmq.broker.rest.RestApi;
 import io.raftmq.broker.stats.Snapshots;
 import io.raftmq.client.ClaimKey;
 import io.raftmq.client.Message;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.User;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -302,15 +309,63 @@ class RestApiTest {
         assertThat(ok("GET /groups/mover").text("/lag")).isEqualTo("3");
         assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("3");
 
-        Nodes.await(
-                "the first subscription again, after STALE_SUBSCRIPTION",
-                () -> api.call("boss", "POST /groups/mover/receive", "{'topic': 'after', 'wait': '0s'}")
-                                .status()
-                        == 200);
+        ok("POST /groups/mover/receive", "{'topic': 'after', 'wait': '0s'}");
         Nodes.await(
                 "no lag in the former topic", () -> lag("mover/lag").path("lag").asInt(-1) == 0);
         assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("0");
         assertThat(lag("mover/lag?topic=before").path("lag").intValue()).isEqualTo(3);
+    }
+
+    @Test
+    void aConsumerReturnsToAFilterThatWasReplaced() throws Exception {
+        topic("colors", 1);
+        for (String tag : List.of("red", "blue", "red", "blue")) {
+            ok("POST /topics/colors/messages", "{'body': '" + tag + "', 'tag': '" + tag + "'}");
+            Reply received = ok(
+                    "POST /groups/painter/receive",
+                    "{'topic': 'colors', 'filter': '" + tag + "', 'wait': '1m', 'lease': '10m'}");
+            assertThat(received.text("/messages/0/body")).isEqualTo(tag);
+        }
+    }
+
+    @Test
+    void onlyAGroupsMembersAddToItsCounters() throws Exception {
+        topic("counted", 1);
+        ok("POST /topics/counted/messages", "{'body': 'one'}");
+        TopicPartition partition = new TopicPartition("counted", 0);
+        PullConsumerOptions options =
+                PullConsumerOptions.builder().group("owners").build();
+        for (String user : List.of("strangers", "owners")) {
+            cluster.admin()
+                    .createUser(
+                            new User(user, false, new User.Grants(List.of(), List.of("counted"), List.of(user))),
+                            GuardedGateway.PASSWORD);
+            try (RaftMqClient client = cluster.connect(user, GuardedGateway.PASSWORD);
+                    PullConsumer reader = client.pullConsumer(options)) {
+                reader.assign(List.of(partition));
+                reader.seek(partition, 0);
+                Nodes.await(
+                        "the message", () -> !reader.poll(Duration.ofSeconds(1)).isEmpty());
+                if (user.equals("owners")) {
+                    reader.commit(Map.of(partition, 1L));
+                }
+            }
+            cluster.admin().deleteUser(user);
+        }
+        Nodes.await("the group's counter", () -> delivered("owners") > 0);
+        assertThat(delivered("owners")).isEqualTo(1);
+    }
+
+    private static double delivered(String group) throws IOException {
+        try (InputStream in = URI.create("http://127.0.0.1:" + cluster.node.httpPort() + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("raftmq_consumer_messages_out_total{group=\"" + group + '"'))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                    .sum();
+        }
     }
 
     @Test

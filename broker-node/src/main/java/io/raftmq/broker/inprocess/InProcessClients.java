@@ -15,6 +15,7 @@ import io.raftmq.client.SendReceipt;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Transport;
 import io.raftmq.client.runtime.EmbeddedClients;
 import io.raftmq.client.wire.ErrorCode;
 import java.net.InetAddress;
@@ -48,6 +49,8 @@ public final class InProcessClients implements AutoCloseable {
 
     private record ConsumerKey(Identity identity, SimpleConsumerOptions options) {}
 
+    private record PooledConsumer(SimpleConsumer consumer, MemberTransport member) {}
+
     private final BrokerApi api;
     private final Endpoint self;
 
@@ -62,9 +65,9 @@ public final class InProcessClients implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
 
     private final Pool<Identity, Producer> producers =
-            new Pool<>("producers", producer -> closing.execute(producer::close));
-    private final Pool<ConsumerKey, SimpleConsumer> consumers =
-            new Pool<>("consumers", consumer -> closing.execute(consumer::close));
+            new Pool<>("producers", producer -> false, producer -> closing.execute(producer::close));
+    private final Pool<ConsumerKey, PooledConsumer> consumers = new Pool<>(
+            "consumers", pooled -> pooled.member().isReplaced(), pooled -> closing.execute(pooled.consumer()::close));
     private @Nullable EmbeddedClients started;
     private volatile boolean closed;
 
@@ -111,7 +114,7 @@ public final class InProcessClients implements AutoCloseable {
         return new ApiTransport(api, caller, self, identity.figuresOnly());
     }
 
-    RaftMqClient client(ApiTransport transport) {
+    RaftMqClient client(Transport transport) {
         return clients()
                 .open(
                         ClientOptions.builder(self.toString())
@@ -138,26 +141,33 @@ public final class InProcessClients implements AutoCloseable {
             Duration invisible,
             Duration wait) {
         checkClosing();
-        return consumers.use(
-                new ConsumerKey(identity, options),
-                () -> client(transport(identity, () -> true)).simpleConsumer(options),
-                true,
-                consumer -> {
-                    CompletableFuture<List<MessageView>> received = consumer.receiveAsync(max, invisible, wait);
-                    ScheduledFuture<?> check = clients()
-                            .loop()
-                            .scheduleWithFixedDelay(
-                                    () -> {
-                                        if (!open.getAsBoolean()) {
-                                            received.completeExceptionally(new CallFailedException(
-                                                    ErrorCode.NOT_READY, "the client has disconnected"));
-                                        }
-                                    },
-                                    CHECK_CLIENT_MS,
-                                    CHECK_CLIENT_MS,
-                                    TimeUnit.MILLISECONDS);
-                    return received.whenComplete((messages, thrown) -> check.cancel(false));
-                });
+        return consumers.use(new ConsumerKey(identity, options), () -> newConsumer(identity, options), true, pooled -> {
+            CompletableFuture<List<MessageView>> received = pooled.consumer().receiveAsync(max, invisible, wait);
+            ScheduledFuture<?> check = clients()
+                    .loop()
+                    .scheduleWithFixedDelay(
+                            () -> {
+                                if (!open.getAsBoolean()) {
+                                    received.completeExceptionally(new CallFailedException(
+                                            ErrorCode.NOT_READY, "the client has disconnected"));
+                                }
+                            },
+                            CHECK_CLIENT_MS,
+                            CHECK_CLIENT_MS,
+                            TimeUnit.MILLISECONDS);
+            return received.whenComplete((messages, thrown) -> check.cancel(false));
+        });
+    }
+
+    private PooledConsumer newConsumer(Identity identity, SimpleConsumerOptions options) {
+        String group = options.group();
+        // This node's metadata may lag, so its other consumers are told of a new version directly.
+        MemberTransport member = new MemberTransport(
+                transport(identity, () -> true),
+                api::image,
+                group,
+                version -> consumers.forEach(other -> other.member().groupReached(group, version)));
+        return new PooledConsumer(client(member).simpleConsumer(options), member);
     }
 
     /** Bounds the queue of {@link #closing}. */

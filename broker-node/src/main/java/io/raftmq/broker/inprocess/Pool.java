@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Keeps producers or consumers between requests, since each costs a metadata write. Bounded; closes idle ones. Thread-safe. */
@@ -18,6 +19,9 @@ final class Pool<K, V> {
     private final class Entry {
         final V value;
         int users;
+        /** No longer in the pool; its last user closes it. */
+        boolean removed;
+
         long usedNanos = System.nanoTime();
 
         Entry(V value) {
@@ -26,14 +30,19 @@ final class Pool<K, V> {
     }
 
     private final String what;
+    private final Predicate<V> outdated;
     private final Consumer<V> closer;
 
     /** Least recently used first. */
     private final Map<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param closer must not block */
-    Pool(String what, Consumer<V> closer) {
+    /**
+     * @param outdated whether a value must be replaced before its next use
+     * @param closer must not block
+     */
+    Pool(String what, Predicate<V> outdated, Consumer<V> closer) {
         this.what = what;
+        this.outdated = outdated;
         this.closer = closer;
     }
 
@@ -52,6 +61,14 @@ final class Pool<K, V> {
 
     private synchronized Entry acquire(K key, Supplier<V> create) {
         Entry entry = entries.get(key);
+        if (entry != null && outdated.test(entry.value)) {
+            entries.remove(key);
+            entry.removed = true;
+            if (entry.users == 0) {
+                closer.accept(entry.value);
+            }
+            entry = null;
+        }
         if (entry == null) {
             if (entries.size() >= MAX_ENTRIES && closeIdle(Duration.ZERO, 1) == 0) {
                 throw new CallFailedException(
@@ -66,9 +83,13 @@ final class Pool<K, V> {
 
     private synchronized void release(K key, Entry entry, boolean discard) {
         entry.usedNanos = System.nanoTime();
-        if (--entry.users == 0 && discard && entries.remove(key, entry)) {
+        if (--entry.users == 0 && (entry.removed || (discard && entries.remove(key, entry)))) {
             closer.accept(entry.value);
         }
+    }
+
+    synchronized void forEach(Consumer<V> action) {
+        entries.values().forEach(entry -> action.accept(entry.value));
     }
 
     /** Closes up to {@code max} values that have not been used for that long, and returns how many. */
