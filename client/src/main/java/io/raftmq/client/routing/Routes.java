@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class Routes {
     private final Connections connections;
     private final Nodes nodes;
     private final long maxAgeNanos;
+    private final LongSupplier refreshClock;
     private final ConcurrentHashMap<String, TopicRoute> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
     private final Depositions depositions = new Depositions();
@@ -58,9 +60,16 @@ public final class Routes {
     /** Since when answers have told of partitions without a leader; 0: the last one did not. */
     private volatile long missingSinceNanos;
 
-    private volatile long refreshedNanos = System.nanoTime();
+    private volatile long refreshedNanos;
 
     public Routes(Connections connections, ClientOptions options) {
+        this(connections, options, System::nanoTime);
+    }
+
+    /** @param refreshClock nanoseconds; it times the refreshes and nothing else */
+    Routes(Connections connections, ClientOptions options, LongSupplier refreshClock) {
+        this.refreshClock = refreshClock;
+        this.refreshedNanos = refreshClock.getAsLong();
         this.connections = connections;
         this.nodes = new Nodes(options.bootstrap().stream().map(Endpoint::parse).toList());
         this.maxAgeNanos = options.metadataMaxAge().toNanos();
@@ -111,7 +120,7 @@ public final class Routes {
     /** The route at hand, or null if the topic has not been looked up. An old one is refreshed in the background. */
     public @Nullable TopicRoute cached(String topic) {
         TopicRoute route = topics.get(topic);
-        if (route != null && System.nanoTime() - refreshedNanos > maxAgeNanos) {
+        if (route != null && refreshClock.getAsLong() - refreshedNanos > maxAgeNanos) {
             refresh();
         }
         return route;
@@ -185,11 +194,11 @@ public final class Routes {
                         .sum()
                 / 100
                 * REFRESH_APART_NANOS;
-        refresh = refresh(List.copyOf(topics.keySet())).thenRun(() -> refreshedNanos = System.nanoTime());
+        refresh = refresh(List.copyOf(topics.keySet())).thenRun(() -> refreshedNanos = refreshClock.getAsLong());
     }
 
     private synchronized boolean mayRefresh() {
-        return refresh == null || (refresh.isDone() && System.nanoTime() - refreshedNanos >= refreshApartNanos);
+        return refresh == null || (refresh.isDone() && refreshClock.getAsLong() - refreshedNanos >= refreshApartNanos);
     }
 
     /** The same, of another node than the last one, which may have heard more. */
