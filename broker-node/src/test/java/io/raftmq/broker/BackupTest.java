@@ -9,6 +9,7 @@ import io.raftmq.client.AssignmentListener;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
@@ -192,6 +193,8 @@ class BackupTest {
         admin.alterGroup("billing", GroupSettings.unchanged().withMaxAttempts(7));
         admin.setQuota(new Quota(Quota.Kind.TOPIC, "orders", 5_000, 0, 0, 0));
         source.node().createUser("alice", false, new User.Grants(List.of("orders"), List.of("*"), List.of()));
+        admin.createTopic("keyed", 1, TopicSettings.defaults());
+        PackedBatches.send(source.client(), "keyed");
         Path store = dir.resolve("store");
         source.run("backup create " + store).ok();
         source.run("restore " + store + " --yes").refused("is of this cluster");
@@ -213,6 +216,16 @@ class BackupTest {
             Admin restored = target.admin();
             assertThat(restored.describeTopic("orders").orElseThrow().settings())
                     .isEqualTo(admin.describeTopic("orders").orElseThrow().settings());
+            assertThat(restored.find(MessageQuery.byKey("keyed", "k150"))).hasSize(1);
+            List<byte[]> packedRows = new ArrayList<>();
+            target.replica("keyed")
+                    .state()
+                    .scan(new byte[] {0x48}, new byte[] {0x49}, (key, row) -> packedRows.add(row));
+            assertThat(packedRows).isNotEmpty();
+            PackedBatches.send(target.client(), "keyed");
+            assertThat(restored.find(MessageQuery.byKey("keyed", "k150")).map(MessageView::offset))
+                    .as("packed key rows from before and after the restore")
+                    .containsExactly(150L, PackedBatches.SIZE + 150L);
             assertThat(restored.listQuotas()).isEqualTo(admin.listQuotas());
             assertThat(restored.listUsers()).isEqualTo(admin.listUsers());
             assertThat(restored.alterGroup("billing", GroupSettings.unchanged()).maxAttempts())

@@ -88,6 +88,8 @@ class DumpTest {
                         List.of(Message.builder("orders").body("undecided").build()));
             }
             settle(client, false);
+            client.admin().createTopic("keyed", 1, TopicSettings.defaults());
+            PackedBatches.send(client, "keyed");
         }
         try (BrokerNode node = Nodes.start(config);
                 RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort())) {
@@ -99,6 +101,7 @@ class DumpTest {
                         .build());
             }
             settle(client, true);
+            PackedBatches.send(client, "keyed");
             copy(stopped, crashed);
             whileRunning = dump(stopped);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -199,6 +202,14 @@ class DumpTest {
         assertThat(result.of("group"))
                 .extracting(line -> line.get("offset") + " " + line.get("committed"))
                 .containsExactly("1 true", "2 false");
+
+        Result packed = dump(crashed, "--topic", "keyed");
+        assertThat(packed.status()).as(packed.err()).isZero();
+        assertThat(packed.values("message", "committed"))
+                .as("packed key rows in the state, and more in the log")
+                .hasSize(2 * PackedBatches.SIZE)
+                .startsWith("true")
+                .endsWith("false");
     }
 
     @Test
@@ -216,7 +227,7 @@ class DumpTest {
         try (Stream<String> lines = Files.lines(output)) {
             assertThat(lines.filter(line -> line.startsWith("{\"type\":\"message\""))
                             .count())
-                    .isEqualTo(2 * ORDERS);
+                    .isEqualTo(2 * ORDERS + 2 * PackedBatches.SIZE);
         }
         assertThat(run(commands.get(1)).values("message", "body")).isEqualTo(orders().subList(10, 20));
         assertThat(run(commands.get(2)).lines())

@@ -6,6 +6,8 @@ import io.raftmq.broker.partition.RandomPartitionLog.Entry;
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.format.RecordType;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.StateBatch;
 import io.raftmq.store.StateReader;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,14 +52,52 @@ class StateHashModelTest {
     @ValueSource(longs = {-1, -2})
     void equalEntriesGiveEqualHashes(long seed) {
         Random random = new Random(seed);
-        try (StateStore store = StateStore.open(
+        try (StateStore store = openStore()) {
+            compareReplicas(store, new RandomPartitionLog(random, STEPS / 2), random);
+        }
+    }
+
+    @Test
+    void packedKeysAreFoundAfterASnapshotInstall() {
+        int window = 65_536;
+        TestPartition p = new TestPartition();
+        p.machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> p.settings, () -> FeatureLevel.PACKED_KEYS);
+        p.machine.load(p.state);
+        p.leader = p.machine.startLeading(++p.term);
+        try (StateStore store = openStore()) {
+            Replica source = new Replica(store, 0, new Random(1));
+            Replica target = new Replica(store, 1, new Random(2));
+            List<Long> expected = new ArrayList<>();
+            // The first snapshot has a run. The second has a bucket and a run, which the target then turns into a
+            // bucket.
+            for (Replica replaying : List.of(source, source, target)) {
+                long first = p.index + 1;
+                p.produce(window - 10);
+                expected.add(p.machine.endOffset() + 3);
+                p.committed(p.leader.decideProduce(IndexedBatches.of(8, slot -> List.of("k" + slot)), p.now));
+                replaying.apply(LongStream.rangeClosed(first, p.index)
+                        .mapToObj(index -> new Entry(index, p.term, p.log.get(index)))
+                        .toList());
+                if (replaying == source) {
+                    target.install(source);
+                }
+                assertThat(dump(target.state).keySet()).anyMatch(key -> key.startsWith("48"));
+                assertThat(target.machine
+                                .messages()
+                                .find(BatchIndex.ofKey("k3"), 0, p.machine.endOffset(), 10)
+                                .offsets())
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    private StateStore openStore() {
+        return StateStore.open(
                 new StateOptions(dir, 4 << 20, 4 << 20),
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
                 },
-                () -> {})) {
-            compareReplicas(store, new RandomPartitionLog(random, STEPS / 2), random);
-        }
+                () -> {});
     }
 
     /** Without RocksDB, and so for many more entries: replay must not depend on anything that a restart forgets. */
