@@ -28,6 +28,7 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
@@ -168,6 +169,27 @@ class LeasingTest {
                     .hasSize(300 - calls.get())
                     .allMatch(m -> m.attempt() == 1);
         }
+    }
+
+    @Test
+    void longPollsBehindStalledMessageGroupsEndWithBusy() throws Exception {
+        ReceiveRequest poll = ReceiveRequest.newBuilder()
+                .setTopicUid(topic("stalled", 0))
+                .setGroup("stalled")
+                .setStart(io.raftmq.client.wire.proto.StartFrom.START_EARLIEST)
+                .setMaxMessages(100)
+                .setLaneRun(16)
+                .setInvisibleMs((int) LEASE.toMillis())
+                .setMaxWaitMs(20)
+                .build();
+        producer.sendBatch(IntStream.range(0, 10_100)
+                .mapToObj(i -> Message.builder("stalled")
+                        .messageGroup("g" + i % 2)
+                        .body("m")
+                        .build())
+                .toList());
+        Nodes.await("refused", () -> node.ask(ApiKey.RECEIVE, poll).failed());
+        assertThat(SingleNode.code(node.ask(ApiKey.RECEIVE, poll))).isEqualTo(ErrorCode.BUSY);
     }
 
     @Test
