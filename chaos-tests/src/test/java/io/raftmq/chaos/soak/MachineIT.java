@@ -52,6 +52,7 @@ class MachineIT {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
+    @Tag("odd-seeds")
     void aDiskThatIsFullBrokenStalledOrSlowLosesNothing() throws IOException {
         DISKS.holds(directory);
     }

@@ -385,11 +385,12 @@ class PushConsumerTest {
         send(1);
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch finish = new CountDownLatch(1);
-        PushConsumer consumer = client.pushConsumer(options().build(), message -> {
-            called.countDown();
-            await(finish);
-            return ConsumeResult.SUCCESS;
-        });
+        PushConsumer consumer = client.pushConsumer(
+                options().closeTimeout(Duration.ofMillis(200)).build(), message -> {
+                    called.countDown();
+                    await(finish);
+                    return ConsumeResult.SUCCESS;
+                });
         consumer.start();
         await(called);
         Thread.currentThread().interrupt();

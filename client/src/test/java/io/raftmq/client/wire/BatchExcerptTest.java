@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,7 @@ class BatchExcerptTest {
             assertThat(RecordBatch.read(ByteBuffer.wrap(excerpt)).messages())
                     .as("seed " + seed)
                     .usingRecursiveComparison()
+                    .withEqualsForType(Arrays::equals, byte[].class) // the default reflects on every byte
                     .isEqualTo(slots.stream()
                             .mapToObj(RecordBatch.read(batch).messages()::get)
                             .toList());
