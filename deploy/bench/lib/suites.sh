@@ -103,7 +103,7 @@ partitions() {
 }
 scale() { BENCH_LIMIT_S=900 measure mode=scale label="$partitions partitions" parts="$partitions" createSecs=300; }
 backlog() {
-  local label="a backlog of $backlog" from empty
+  local label="a backlog of $backlog" from millis empty
   empty_cluster start || fail "the empty cluster did not start; see $out/clusters.log"
   empty=$(bootstrap_of "$empty_port")
   warm_up bootstrap="$empty" pids="$empty_dir"
@@ -113,8 +113,9 @@ backlog() {
   cluster stop 1
   from=$(date +%s%N)
   RAFTMQ_START_SECONDS=600 cluster restart 1
+  millis=$((($(date +%s%N) - from) / 1000000))
   printf '{"peer":"%s","label":"%s","mode":"restart","round":%d,"restartSeconds":%d.%03d,"diskMiB":%d}\n' "$running" "$label" \
-    "$round" $((($(date +%s%N) - from) / 1000000000)) $((($(date +%s%N) - from) / 1000000 % 1000)) \
+    "$round" $((millis / 1000)) $((millis % 1000)) \
     "$(du -sm "$RAFTMQ_BENCH_DIR" | cut -f1)" >>"$results"
 }
 

@@ -18,7 +18,7 @@ run_workloads() {
 
 # Starts and warms up these brokers one after another, runs their rounds in rotation, and stops them.
 alternate() {
-  local brokers=("$@") generators=() warm=${RAFTMQ_BENCH_WARM_S:-110} i round
+  local brokers=("$@") generators=() warm=${RAFTMQ_BENCH_WARM_S:-100} i round
   # Only a load generator that hangs reaches this.
   local limit=$(($# * (300 + warm + rounds * 8 * (turn_seconds + 10))))
   for i in "${!brokers[@]}"; do

@@ -59,13 +59,17 @@ final class Failover {
             Arrays.sort(at);
             long gap = 0, gapFrom = 0, lastBefore = 0, firstAfter = 0;
             for (int k = 1; k < n; k++) if (at[k] - at[k - 1] > gap) { gap = at[k] - at[k - 1]; gapFrom = at[k - 1]; firstAfter = at[k]; }
+            // A broker that never recovers has no acknowledgement after its gap, which then lasts until the stream ends.
+            long lastAck = n == 0 ? t0 : at[n - 1], streamEnd = t0 + secs * 1_000_000_000L;
+            boolean recovered = streamEnd - lastAck <= gap;
+            if (!recovered) { gap = streamEnd - lastAck; gapFrom = lastAck; }
             res.put("sent", total);
             res.put("acked", n);
             res.put("failedSends", nErr.get());
             res.put("neverAnswered", total - done.get());
             res.put("longestGapMs", gap / 1e6);
             res.put("gapStartsAfterKillMs", (gapFrom - killed.get()) / 1e6);
-            res.put("firstAckAfterGapSinceKillMs", (firstAfter - killed.get()) / 1e6);
+            if (recovered) res.put("firstAckAfterGapSinceKillMs", (firstAfter - killed.get()) / 1e6);
             // from the kill to the first moment after the gap whose next second has at least 95 % of the offered rate acknowledged
             double again = -1;
             for (long w = gapFrom + gap; again < 0 && w + 1_000_000_000L < t0 + secs * 1_000_000_000L; w += 100_000_000L) {

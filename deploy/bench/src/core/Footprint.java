@@ -20,7 +20,7 @@ final class Footprint {
             heaps.add(server.getKey() + " " + heapLimit(server.getValue()));
             anonymous.add(server.getKey() + " " + Proc.rss(List.of(server.getValue()))[1]);
         }
-        // An average over brokers, controllers and a name server would mislead.
+        // These suites compare the total, which includes controllers, name server and proxy.
         Bench.res.remove("rssPerNodeMiB");
         Bench.res.put("servers", Bench.pids.size());
         Bench.res.put("totalRssMiB", resident[0]);

@@ -38,5 +38,6 @@ final class Scale {
         double c0 = Proc.cpu(pids.values());
         Thread.sleep(20_000);
         res.put("idleServerCpuPercent", (Proc.cpu(pids.values()) - c0) * 5);
+        memory();
     }
 }

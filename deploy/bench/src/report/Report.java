@@ -65,7 +65,7 @@ public final class Report {
             new Figure("duplicates", "messages that came again", false),
             new Figure("serverCpuSPerM", "CPU seconds of all servers a million", false),
             new Figure("clientCpuSPerM", "CPU seconds of the client a million", false),
-            new Figure("rssPerNodeMiB", "RSS of a server, MiB", false),
+            new Figure("rssPerNodeMiB", "RSS of a broker process, MiB", false),
             new Figure("queues", "queues", false),
             new Figure("servers", "server processes", false),
             new Figure("totalRssMiB", "total RSS of all servers, MiB", false),
