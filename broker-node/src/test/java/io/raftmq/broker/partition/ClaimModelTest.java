@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.format.ClaimCodec;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
+import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.client.wire.proto.ClaimAction;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -42,7 +46,7 @@ class ClaimModelTest {
             String what = "seed " + seed + ", step " + step;
             String key = "k" + random.nextInt(12);
             switch (random.nextInt(10)) {
-                case 0, 1, 2, 3 -> claim(key, random.nextInt(1, 1_000_000), what);
+                case 0, 1, 2, 3 -> claim(key, random.nextInt(1, 1_000_000), random.nextBoolean(), what);
                 case 4, 5 -> settle(key, ClaimAction.CLAIM_SUCCEED, random.nextInt(1_000, 60_000), what);
                 case 6 -> settle(key, ClaimAction.CLAIM_RENEW, random.nextInt(1_000, 20_000), what);
                 case 7 -> settle(key, ClaimAction.CLAIM_RELEASE, 0, what);
@@ -52,7 +56,12 @@ class ClaimModelTest {
             commitSome(random);
         }
         commitSome(null);
-        assertThat(p.machine.claims())
+        int packed = p.state.dump().entrySet().stream()
+                .filter(row -> row.getKey().startsWith("3e"))
+                .mapToInt(row -> ClaimCodec.packed(HexFormat.of().parseHex(row.getValue()))
+                        .size())
+                .sum();
+        assertThat(p.machine.claims() - packed)
                 .as("seed " + seed)
                 .isEqualTo(p.state.dump().keySet().stream()
                         .filter(key -> key.startsWith("38"))
@@ -62,7 +71,7 @@ class ClaimModelTest {
                         .count());
     }
 
-    private void claim(String key, long owner, String what) {
+    private void claim(String key, long owner, boolean inBatch, String what) {
         ClaimRequest request = ClaimRequest.newBuilder()
                 .setGroup("g")
                 .setKey(key)
@@ -70,7 +79,7 @@ class ClaimModelTest {
                 .setLeaseMs(10_000)
                 .build();
         long time = p.now;
-        whenApplied(p.leader.decideClaim(request, p.now), answer -> {
+        Consumer<ClaimAnswer> check = answer -> {
             if (answer.verdict() == Verdict.TAKEN) {
                 Held before = held.get(key);
                 assertThat(before == null || before.untilMs <= time)
@@ -85,7 +94,18 @@ class ClaimModelTest {
             } else if (answer.verdict() == Verdict.SUCCEEDED) {
                 assertThat(doneUntil).as(what).containsKey(key);
             }
-        });
+        };
+        if (inBatch) {
+            ClaimBatchRequest batch = ClaimBatchRequest.newBuilder()
+                    .setGroup("g")
+                    .addClaims(request)
+                    .build();
+            whenApplied(
+                    p.leader.decideClaimBatch(batch, p.now),
+                    answer -> check.accept(answer.claims().get(0)));
+        } else {
+            whenApplied(p.leader.decideClaim(request, p.now), check);
+        }
     }
 
     private void settle(String key, ClaimAction action, int durationMs, String what) {

@@ -21,6 +21,7 @@ import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimAction;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
@@ -329,7 +330,18 @@ final class RandomPartitionLog {
                     .setOwner(1 + random.nextInt(3))
                     .setLeaseMs(10_000)
                     .build();
-            answered(p.leader.decideClaim(claim, p.now), answer -> lastToken = answer.token());
+            if (random.nextBoolean()) {
+                answered(p.leader.decideClaim(claim, p.now), answer -> lastToken = answer.token());
+            } else {
+                ClaimBatchRequest batch = ClaimBatchRequest.newBuilder()
+                        .setGroup("a")
+                        .addClaims(claim)
+                        .addClaims(claim.toBuilder().setKey("k" + random.nextInt(1_000)))
+                        .build();
+                answered(
+                        p.leader.decideClaimBatch(batch, p.now),
+                        answer -> lastToken = answer.claims().get(0).token());
+            }
         } else {
             p.leader.decideSettleClaim(
                     SettleClaimRequest.newBuilder()

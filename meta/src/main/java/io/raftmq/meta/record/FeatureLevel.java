@@ -26,6 +26,9 @@ public final class FeatureLevel {
     /** From here on the key index stores many hashes in a row. */
     public static final int PACKED_KEYS = 3;
 
+    /** From here on the claims that a batch takes are stored many in a row. */
+    public static final int PACKED_CLAIMS = 3;
+
     /** From here on queue-bound and exclusive groups have dead letters. */
     public static final int OWNER_DEAD_LETTERS = 3;
 

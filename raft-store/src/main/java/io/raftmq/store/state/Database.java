@@ -36,6 +36,9 @@ final class Database implements AutoCloseable {
     /** Memtables that share the write buffer: one being filled, the others on their way to disk. */
     private static final int MEMTABLES = 4;
 
+    /** The share of a memtable that its Bloom filter takes: about 10 bits for each row of 64 bytes. */
+    private static final double MEMTABLE_FILTER_RATIO = 0.02;
+
     private static final int OPEN_FILES = 512;
 
     private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
@@ -65,6 +68,9 @@ final class Database implements AutoCloseable {
                 .setCreateIfMissing(true)
                 .setWriteBufferSize(options.writeBufferBytes() / MEMTABLES)
                 .setMaxWriteBufferNumber(MEMTABLES)
+                // Lookups of new claim and dedupe keys miss, and would search each memtable's skip list.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
                 .setMaxOpenFiles(OPEN_FILES)
                 .setMaxBackgroundJobs(2)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)

@@ -26,6 +26,9 @@ final class RangeReader implements StateReader {
     @Override
     public byte @Nullable [] get(byte[] key) {
         byte[] whole = StateKeys.join(prefix.get(), key);
+        if (asOf == null) {
+            return database.get(whole);
+        }
         return database.<byte @Nullable []>use("read the state", db -> {
             try (ReadOptions options = options()) {
                 return db.get(options, whole);

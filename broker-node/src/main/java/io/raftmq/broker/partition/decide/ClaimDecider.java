@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
+import io.raftmq.broker.partition.format.ClaimRecord.PackClaim;
 import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
 import io.raftmq.broker.partition.model.claim.ClaimRules;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Effect;
@@ -19,6 +20,7 @@ import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +34,10 @@ final class ClaimDecider {
     private static final int MAX_BATCH = 1_000;
 
     private final Pipeline pipeline;
+    private final BooleanSupplier mayPack;
 
-    ClaimDecider(Pipeline pipeline) {
+    ClaimDecider(Pipeline pipeline, BooleanSupplier mayPack) {
+        this.mayPack = mayPack;
         this.pipeline = pipeline;
     }
 
@@ -55,7 +59,7 @@ final class ClaimDecider {
 
     Decision<ClaimAnswer> decideClaim(ClaimRequest request, long nowMs) {
         Decision.Refused<ClaimAnswer> refused = Checks.first(pipeline.refused(), check(request.getGroup(), request));
-        return refused != null ? refused : claim(request.getGroup(), request, pipeline.time(nowMs), true);
+        return refused != null ? refused : claim(request.getGroup(), request, pipeline.time(nowMs), false);
     }
 
     /** Decides the items as single requests would be, but looks for expired claims only once. */
@@ -84,7 +88,7 @@ final class ClaimDecider {
         }
         List<ClaimAnswer> claims = new ArrayList<>(request.getClaimsCount());
         for (ClaimRequest item : request.getClaimsList()) {
-            Decision<ClaimAnswer> decision = claim(group, item, time, false);
+            Decision<ClaimAnswer> decision = claim(group, item, time, true);
             if (decision instanceof Decision.Await<ClaimAnswer> await) {
                 claims.add(await.answer());
             } else {
@@ -104,14 +108,14 @@ final class ClaimDecider {
                 Checks.notZero("owner", request.getOwner()));
     }
 
-    private Decision<ClaimAnswer> claim(String group, ClaimRequest request, long time, boolean dropsExpired) {
+    private Decision<ClaimAnswer> claim(String group, ClaimRequest request, long time, boolean inBatch) {
         KeyHash key = hash(group, request.getKey());
         KeyClaim found = find(key);
         Verdict verdict = ClaimRules.claim(found, request.getOwner(), time);
         if (found != null && (verdict == Verdict.IN_PROGRESS || verdict == Verdict.SUCCEEDED)) {
             return pipeline.afterAll(answer(verdict, found, time));
         }
-        if (found == null && dropsExpired) {
+        if (found == null && !inBatch) {
             dropExpired(time, FORGOTTEN_AT_ONCE);
         }
         if (found == null && isFull()) {
@@ -125,7 +129,10 @@ final class ClaimDecider {
                 ? found.token()
                 : pipeline.view().claims.lastToken() + 1;
         KeyClaim claim = new KeyClaim(token, request.getOwner(), false, time + request.getLeaseMs());
-        return new Decision.Await<>(put(key, found, claim, time), answer(Verdict.TAKEN, claim, time));
+        ProposedEntry entry = found == null && inBatch && mayPack.getAsBoolean()
+                ? pipeline.append(new PackClaim(key, claim), time)
+                : put(key, found, claim, time);
+        return new Decision.Await<>(entry, answer(Verdict.TAKEN, claim, time));
     }
 
     /** Answers until when the claim holds now; 0 if it is gone. CLAIM_LOST. */

@@ -123,7 +123,7 @@ public final class PartitionLeader {
         trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
-        claim = new ClaimDecider(pipeline);
+        claim = new ClaimDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
         ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }

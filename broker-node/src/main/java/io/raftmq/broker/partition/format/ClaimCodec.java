@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
+import io.raftmq.broker.partition.format.ClaimRecord.PackClaim;
 import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.model.keyed.Due;
@@ -18,12 +19,20 @@ public final class ClaimCodec {
             claim(r.claim(), to);
             return RecordType.PUT_CLAIM;
         }
+        if (record instanceof PackClaim r) {
+            claim(r.claim(), key(r.key(), to));
+            return RecordType.PACK_CLAIM;
+        }
         dues(((DropClaims) record).claims(), to);
         return RecordType.DROP_CLAIMS;
     }
 
     static PutClaim readPut(ByteSource from) {
         return new PutClaim(key(from), from.varint(), claim(from));
+    }
+
+    static PackClaim readPack(ByteSource from) {
+        return new PackClaim(key(from), claim(from));
     }
 
     static DropClaims readDrop(ByteSource from) {
@@ -41,6 +50,22 @@ public final class ClaimCodec {
         KeyClaim claim = claim(from);
         from.end();
         return claim;
+    }
+
+    /** A row of packed claims: the bodies of their records. */
+    public static byte[] packed(Iterable<PackClaim> claims) {
+        ByteSink to = new ByteSink(1_024);
+        claims.forEach(claim -> write(claim, to));
+        return to.toArray();
+    }
+
+    public static List<PackClaim> packed(byte[] row) {
+        ByteSource from = new ByteSource(row);
+        List<PackClaim> claims = new ArrayList<>();
+        while (from.left() > 0) {
+            claims.add(readPack(from));
+        }
+        return claims;
     }
 
     static ByteSink key(KeyHash key, ByteSink to) {

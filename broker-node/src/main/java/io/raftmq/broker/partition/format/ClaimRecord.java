@@ -14,6 +14,9 @@ public sealed interface ClaimRecord extends PartitionRecord {
      */
     record PutClaim(KeyHash key, long replacedMs, KeyClaim claim) implements ClaimRecord {}
 
+    /** A key without an entry gets a claim with a new token, which is stored packed with others. Needs feature level 3. */
+    record PackClaim(KeyHash key, KeyClaim claim) implements ClaimRecord {}
+
     /** Claims are gone: released, or their time is over. */
     record DropClaims(List<Due> claims) implements ClaimRecord {}
 }

@@ -154,6 +154,7 @@ public final class RecordCodec {
                     RecordType.END_TRANSACTIONS,
                     RecordType.FORGET_DECISIONS -> TransactionCodec.read(type, from);
             case RecordType.PUT_CLAIM -> ClaimCodec.readPut(from);
+            case RecordType.PACK_CLAIM -> ClaimCodec.readPack(from);
             case RecordType.DROP_CLAIMS -> ClaimCodec.readDrop(from);
             case RecordType.SKIP_KEYED -> DedupeCodec.readSkip(from);
             case RecordType.DROP_KEYS -> DedupeCodec.readDrop(from);

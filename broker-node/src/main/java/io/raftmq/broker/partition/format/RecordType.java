@@ -44,6 +44,7 @@ public final class RecordType {
     static final int STORE_KEYED = 72;
     static final int SKIP_KEYED = 73;
     static final int DROP_KEYS = 74;
+    static final int PACK_CLAIM = 75;
     static final int NAME_MEMBER = 80;
     static final int REDELIVER = 81;
     static final int SPILL = 90;

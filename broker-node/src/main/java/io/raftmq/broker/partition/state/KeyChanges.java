@@ -1,9 +1,9 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
-import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
 import io.raftmq.broker.partition.format.DedupeRecord.DropKeys;
+import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 
 /** Is told what changed in the tables of keys. By default nothing is stored: a leader's view remembers by itself. */
@@ -19,14 +19,8 @@ interface KeyChanges {
 
     default void keysCounted(long keys) {}
 
-    default void claimPut(PutClaim put) {}
+    /** Of a claim that has its own rows; {@code replacedMs} is 0 if it had none until now. */
+    default void claimPut(KeyHash key, KeyClaim claim, long replacedMs) {}
 
-    default void claimsDropped(DropClaims drop) {}
-
-    /**
-     * So many claims are held now.
-     *
-     * @param lastToken the greatest token ever given
-     */
-    default void claimsCounted(long claims, long lastToken) {}
+    default void claimDropped(Due gone) {}
 }

@@ -349,7 +349,7 @@ public final class PartitionState {
 
     private void skipNumbers(long count, Changes changes) {
         head.held().skipIds(count);
-        claims.skipTokens(count, changes);
+        claims.skipTokens(count);
         for (ConsumerGroup group : groups.held()) {
             CommittedOffset committed = group.committed();
             if (committed != null && committed.offset() != CommittedOffset.NONE) {

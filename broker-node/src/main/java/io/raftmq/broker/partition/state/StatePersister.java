@@ -2,8 +2,6 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ClaimCodec;
-import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
-import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.DedupeCodec;
 import io.raftmq.broker.partition.format.DedupeRecord.DropKeys;
@@ -18,12 +16,14 @@ import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.broadcast.MemberChanges;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.story.Beginning;
 import io.raftmq.broker.partition.model.story.Event;
@@ -60,6 +60,7 @@ public final class StatePersister implements Changes {
     /** The last write of an entry. */
     public void head(PartitionHead head) {
         buffered.flush();
+        state.claims.flush(out);
         out.put(StateKeys.head(), head.encode());
     }
 
@@ -90,20 +91,13 @@ public final class StatePersister implements Changes {
     }
 
     @Override
-    public void claimPut(PutClaim put) {
-        KeyTableLayout.CLAIMS.put(
-                buffered, put.key(), put.replacedMs(), put.claim().forgetAtMs(), ClaimCodec.value(put.claim()));
+    public void claimPut(KeyHash key, KeyClaim claim, long replacedMs) {
+        KeyTableLayout.CLAIMS.put(buffered, key, replacedMs, claim.forgetAtMs(), ClaimCodec.value(claim));
     }
 
     @Override
-    public void claimsDropped(DropClaims drop) {
-        drop.claims().forEach(gone -> KeyTableLayout.CLAIMS.remove(buffered, gone));
-    }
-
-    @Override
-    public void claimsCounted(long claims, long lastToken) {
-        KeyTableLayout.CLAIMS.count(
-                buffered, new ByteSink(16).varint(claims).varint(lastToken).toArray());
+    public void claimDropped(Due gone) {
+        KeyTableLayout.CLAIMS.remove(buffered, gone);
     }
 
     @Override

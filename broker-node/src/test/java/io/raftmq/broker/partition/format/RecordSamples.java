@@ -105,6 +105,7 @@ public final class RecordSamples {
             new DeadLetterRecord.Drop(3, List.of(LETTER)),
             new ClaimRecord.PutClaim(KEY, 0, new KeyClaim(11, -12, false, TIME)),
             new ClaimRecord.PutClaim(KEY, TIME - 1, new KeyClaim(11, 0, true, TIME)),
+            new ClaimRecord.PackClaim(KEY, new KeyClaim(11, -12, false, TIME)),
             new ClaimRecord.DropClaims(List.of(new Due(KEY, TIME))),
             new DedupeRecord.StoreKeyed(
                     BATCH.header(),
