@@ -74,9 +74,12 @@ final class Run {
             nodes.cluster("pause", "" + victim);
             partitions.write();
         });
-        phase("resume it, and balance the leaders", NONE, () -> {
+        phase("resume it, and write to each twice", NONE, () -> {
             nodes.cluster("resume", "" + victim);
-            awaitPreferredLeaders();
+            // Its leaderships return only after five minutes, because they came back once already.
+            partitions.write();
+            Thread.sleep(10_000);
+            partitions.write();
         });
         phase("read each", NONE, partitions::read);
         boolean trimmed = trim();

@@ -42,7 +42,7 @@ final class NodeSettings {
         }
         if (group.id().equals(GroupId.METADATA)) {
             options.setCommitToldWithinMillis(METADATA_TOLD_WITHIN_MILLIS);
-            options.retryFirst();
+            options.goFirst();
         }
         options.setInitialConf(new Configuration(Peers.toJraft(group.initialVoters())));
         options.setFsm(stateMachine);

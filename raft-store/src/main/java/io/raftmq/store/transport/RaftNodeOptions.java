@@ -72,7 +72,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile Predicate<Message> copies = request -> false;
     private volatile long commitToldWithinMillis = COMMIT_TOLD_WITHIN_MILLIS;
 
-    private volatile boolean pacesRetries = true;
+    private volatile boolean goesFirst;
 
     public RaftNodeOptions(RaftTransport transport) {
         this.transport = transport;
@@ -149,13 +149,13 @@ public final class RaftNodeOptions extends NodeOptions {
         return commitToldWithinMillis;
     }
 
-    /** Lets this group's retries pass those of all others ({@link RetryPace}). */
-    public void retryFirst() {
-        pacesRetries = false;
+    /** Lets this group's elections and {@linkplain RetryPace retries} pass those of all others. To be called before the start. */
+    public void goFirst() {
+        goesFirst = true;
     }
 
     boolean pacesRetries() {
-        return pacesRetries;
+        return !goesFirst;
     }
 
     /** Where entries of the leader that the node follows are taken in; {@code otherwise} if nobody told. */
@@ -210,7 +210,7 @@ public final class RaftNodeOptions extends NodeOptions {
                 Objects.requireNonNull(replicators), getRaftOptions().getMaxBodySize());
         if (quiet) {
             FirableTimers.require(node.getNodeId().toString());
-            elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, this::showLeader);
+            elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, goesFirst, this::showLeader);
         }
     }
 

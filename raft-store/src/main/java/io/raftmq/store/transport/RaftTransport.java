@@ -163,8 +163,12 @@ public final class RaftTransport implements AutoCloseable {
     }
 
     ReplicaElections direct(
-            Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
-        return elections.add(node, voters, firstLeader, showLeader);
+            Node node,
+            Collection<PeerId> voters,
+            @Nullable PeerId firstLeader,
+            boolean goesFirst,
+            Consumer<String> showLeader) {
+        return elections.add(node, voters, firstLeader, goesFirst, showLeader);
     }
 
     TimeoutScale timeoutScale() {

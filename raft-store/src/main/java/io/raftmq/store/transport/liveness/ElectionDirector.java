@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,6 +32,8 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private static final long TURNS_MILLIS = 5;
     /** So often a candidate may try in vain before it goes behind the next in line of other groups. */
     private static final int PATIENCE = 3;
+    /** Before the first candidates of all other groups. */
+    private static final int URGENT_PLACE = -1;
     /** A suspicion that passes as soon as the peer is heard again should not cost a leadership. */
     private static final long STEP_DOWN_GRACE_MILLIS = 100;
 
@@ -41,6 +44,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final Consumer<NodeAddress> keepInTouch;
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
+    private final Set<String> urgentGroups = ConcurrentHashMap.newKeySet();
     private final TimeoutScale scale = new TimeoutScale(replicas::size);
     private final AtomicLong started = new AtomicLong();
     private final ScheduledThreadPoolExecutor clock;
@@ -73,14 +77,22 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
      * A replica runs from now on; if its group has no leader it will stand for election soon.
      *
      * @param firstLeader of a new group: who has a head start; else null
+     * @param goesFirst whether its elections pass those of all other groups
      * @param showLeader while this replica leads: sends a heartbeat to the follower named (host:port, JRaft's notation)
      */
     public ReplicaElections add(
-            Node node, Collection<PeerId> voters, @Nullable PeerId firstLeader, Consumer<String> showLeader) {
+            Node node,
+            Collection<PeerId> voters,
+            @Nullable PeerId firstLeader,
+            boolean goesFirst,
+            Consumer<String> showLeader) {
         ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, scale, System::nanoTime);
         long number = started.incrementAndGet();
         if (firstLeader != null) {
             replica.giveHeadStart(firstLeader, () -> started.get() - number);
+        }
+        if (goesFirst) {
+            urgentGroups.add(replica.group);
         }
         replicas.put(replica.group, replica);
         replica.voters().forEach(keepInTouch);
@@ -97,6 +109,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
     /** A replica is about to stop. */
     public void remove(String group) {
+        urgentGroups.remove(group);
         ReplicaElections removed = replicas.remove(group);
         if (removed != null) {
             removed.stop();
@@ -125,7 +138,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /** The first in line cannot win; the next, who knows it, would wait for it in vain, and the partition with it. */
     private void standInstead(ReplicaElections replica) {
         if (place(replica) == 0 && replica.isLeaderLeaseVoid()) {
-            after(0, () -> giveTurn(new Candidacy(replica, Attempts.FIRST_RETRY_MILLIS), 0));
+            after(0, () -> giveTurn(new Candidacy(replica, Attempts.FIRST_RETRY_MILLIS), 0, false));
         }
     }
 
@@ -215,7 +228,10 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
             if (rank >= 0) {
                 Attempts.Plan plan = replica.planAttempt(rank);
                 Candidacy candidacy = new Candidacy(replica, plan.retryMillis());
-                after(plan.delayMillis(), () -> giveTurn(candidacy, rank + plan.before() / PATIENCE));
+                // Other groups' later candidates are held back by the queue while the node is busy.
+                long delay = urgentGroups.contains(replica.group) ? scale.of(plan.delayMillis()) : plan.delayMillis();
+                boolean standsIn = rank > 0 && plan.before() == 0;
+                after(delay, () -> giveTurn(candidacy, rank + plan.before() / PATIENCE, standsIn));
             }
         }
     }
@@ -229,8 +245,18 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         return rank > 0 && replica.isAhead() ? rank - 1 : rank;
     }
 
-    private void giveTurn(Candidacy candidacy, int place) {
-        (candidacy.replica.seemsHopeless() ? hopelessTurns : turns).ask(candidacy, place);
+    /** @param standsIn whether the group's first candidate may still be waiting for its turn on another node */
+    private void giveTurn(Candidacy candidacy, int place, boolean standsIn) {
+        ElectionTurns queue = candidacy.replica.seemsHopeless() ? hopelessTurns : turns;
+        if (urgentGroups.contains(candidacy.replica.group)) {
+            queue.askAhead(candidacy, URGENT_PLACE);
+        } else if (standsIn) {
+            // The other node works through these groups from the front. In the same order, both would stand at once
+            // again and again.
+            queue.askAhead(candidacy, place);
+        } else {
+            queue.ask(candidacy, place);
+        }
         if (!passing) {
             passTurns();
         }

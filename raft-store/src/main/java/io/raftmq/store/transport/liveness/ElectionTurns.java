@@ -74,6 +74,11 @@ final class ElectionTurns {
         line.add(new Waiting(candidate, place, asked++));
     }
 
+    /** As {@link #ask}, but ahead of all that are waiting with the same place. */
+    void askAhead(Candidate candidate, int place) {
+        line.add(new Waiting(candidate, place, - ++asked));
+    }
+
     /** Gives the next their turn, as far as there is room. */
     void pass(long nowNanos) {
         underWay.removeIf(turn -> turn.isOver(nowNanos, scale));

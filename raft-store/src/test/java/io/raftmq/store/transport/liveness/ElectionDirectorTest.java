@@ -32,7 +32,7 @@ class ElectionDirectorTest {
 
     @Test
     void whoHasMoreThanTheFirstInLineWaitsNotForIt() throws Exception {
-        List<String> groups = whereThisNodeIsSecond();
+        List<String> groups = whereThisNodeHasRank(1, 2);
         String waits = groups.get(0);
         String knows = groups.get(1);
         List<Timer> timers = new ArrayList<>();
@@ -40,7 +40,7 @@ class ElectionDirectorTest {
                 new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
             for (String group : List.of(waits, knows)) {
                 timers.add(electionOf(group));
-                director.add(follower(group), VOTERS, null, follower -> {});
+                director.add(follower(group), VOTERS, null, false, follower -> {});
             }
             suspects.add(address(LEADER));
             director.onChange(address(LEADER), true);
@@ -61,7 +61,8 @@ class ElectionDirectorTest {
     void timeoutsFollowTheNumberOfRunningReplicas() {
         try (ElectionDirector director =
                 new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
-            IntStream.range(0, 1_000).forEach(i -> director.add(follower("g2-" + i), VOTERS, null, follower -> {}));
+            IntStream.range(0, 1_000)
+                    .forEach(i -> director.add(follower("g2-" + i), VOTERS, null, false, follower -> {}));
             assertThat(director.timeoutScale().of(450)).isEqualTo(900);
             IntStream.range(0, 900).forEach(i -> director.remove("g2-" + i));
             assertThat(director.timeoutScale().of(450)).isEqualTo(450);
@@ -71,38 +72,42 @@ class ElectionDirectorTest {
     @Test
     void groupsWithoutAQuorumTakeNoTurnFromTheOthers() throws Exception {
         PeerId lost = new PeerId("127.0.0.1", 9704);
-        suspects.add(address(LEADER));
         suspects.add(address(lost));
-        String able = IntStream.range(0, 100)
-                .mapToObj(number -> "g1-" + number)
-                .filter(group -> !whereThisNodeIsSecond().contains(group))
-                .findFirst()
-                .orElseThrow();
-        List<Timer> timers = new ArrayList<>();
+        assertOvertakesAThousandGroups(List.of(SELF, LEADER, lost), false);
+    }
+
+    @Test
+    void theMetadataGroupStandsBeforeThePartitionsThatWait() throws Exception {
+        assertOvertakesAThousandGroups(VOTERS, true);
+    }
+
+    /** No election gets a response, so each of the others keeps its turn until that expires. */
+    private void assertOvertakesAThousandGroups(List<PeerId> theirVoters, boolean goesFirst) throws Exception {
+        suspects.add(address(LEADER));
+        List<String> groups = whereThisNodeHasRank(0, 1_001);
+        String last = groups.get(1_000);
+        List<Timer> timers = groups.stream().map(this::electionOf).toList();
         try (ElectionDirector director =
                 new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
-            int hopeless = 1_000;
-            for (int i = 0; i < hopeless; i++) {
-                timers.add(electionOf("g2-" + i));
-                director.add(follower("g2-" + i), List.of(SELF, LEADER, lost), null, follower -> {});
-            }
-            timers.add(electionOf(able));
-            director.add(follower(able), VOTERS, null, follower -> {});
+            groups.subList(0, 1_000)
+                    .forEach(group -> director.add(follower(group), theirVoters, null, false, follower -> {}));
+            director.add(follower(last), VOTERS, null, goesFirst, follower -> {});
             int before = 0;
-            while (!able.equals(Objects.requireNonNull(stood.poll(30, TimeUnit.SECONDS)))) {
+            while (!last.equals(Objects.requireNonNull(stood.poll(30, TimeUnit.SECONDS)))) {
                 before++;
             }
-            assertThat(before).isLessThan(hopeless);
+            assertThat(before).isLessThan(1_000);
         } finally {
             timers.forEach(Timer::stop);
         }
     }
 
-    private List<String> whereThisNodeIsSecond() {
+    private List<String> whereThisNodeHasRank(int rank, int count) {
         List<NodeAddress> survivors = List.of(address(SELF), address(FIRST));
-        return IntStream.range(0, 100)
+        return IntStream.range(0, 10_000)
                 .mapToObj(number -> "g1-" + number)
-                .filter(group -> CandidateOrder.rank(group, survivors, address(SELF), suspects::contains) == 1)
+                .filter(group -> CandidateOrder.rank(group, survivors, address(SELF), suspects::contains) == rank)
+                .limit(count)
                 .toList();
     }
 

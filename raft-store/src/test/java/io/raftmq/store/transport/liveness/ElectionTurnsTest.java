@@ -103,6 +103,18 @@ class ElectionTurnsTest {
     }
 
     @Test
+    void candidatesThatAskAheadGoInReverseOrderWithinTheirPlace() {
+        Replica ordinary = ask(1, 1).get(0);
+        Replica earlier = new Replica();
+        Replica later = new Replica();
+        turns.askAhead(earlier, 1);
+        turns.askAhead(later, 1);
+        Replica first = ask(1, 0).get(0);
+        turns.pass(0);
+        assertThat(stood).containsExactly(first, later, earlier, ordinary);
+    }
+
+    @Test
     void whoIsRefusedMakesRoomAtOnce() {
         List<Replica> refused = ask(ElectionTurns.AT_ONCE, 0);
         List<Replica> next = ask(1, 1);
