@@ -113,7 +113,16 @@ final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
             return notFound(group.apply(request), peer.apply(request), responseType);
         }
         Message refusal = refusal(node, request, responseType);
-        return refusal != null ? refusal : handler.handle(node, request, new RpcRequestClosure(call, responseType));
+        try {
+            return refusal != null ? refusal : handler.handle(node, request, new RpcRequestClosure(call, responseType));
+        } catch (IllegalStateException e) {
+            // JRaft releases the node's lock in the middle of an election, and does not notice a shutdown meanwhile.
+            if (node.getNodeState().isActive()) {
+                throw e;
+            }
+            boolean answered = call instanceof InboundCall inbound && inbound.isAnswered();
+            return answered ? null : notFound(group.apply(request), peer.apply(request), responseType);
+        }
     }
 
     @Override
