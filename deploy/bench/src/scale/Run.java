@@ -164,7 +164,7 @@ final class Run {
      * Runs a phase, and prints its time and by how much the partitions' terms grew.
      *
      * @param mayElect given a partition as it was before the phase, whether the phase is a reason for an election; a
-     *     transfer to the preferred leader always is one
+     *     transfer to the preferred leader always is one. The phase must end that condition
      * @return seconds
      */
     private double phase(String name, Predicate<Partition> mayElect, Duration limit, Work work) throws Exception {
@@ -180,13 +180,15 @@ final class Run {
         } catch (TimeoutException e) {
             throw new TimeoutException("\"" + name + "\" did not end within " + limit.toSeconds() + " s; goal MISSED");
         }
+        // Clients can find new leaders before the metadata shows them.
+        await(pollMillis, () -> partitions.describe().stream().noneMatch(mayElect));
         List<Partition> after = partitions.describe();
         long elections = 0;
         long needless = 0;
         for (int i = 0; i < after.size(); i++) {
             long terms = after.get(i).leaderTerm() - (before.isEmpty() ? 0 : before.get(i).leaderTerm());
             elections += terms;
-            boolean due = before.isEmpty() || mayElect.or(Run::isDisplaced).test(before.get(i));
+            boolean due = before.isEmpty() || mayElect.test(before.get(i)) || (isDisplaced(before.get(i)) && !isDisplaced(after.get(i)));
             needless += terms > 0 && !due ? 1 : 0;
         }
         before = after;

@@ -77,7 +77,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final Set<GroupId> changed = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean reconcileSoon = new AtomicBoolean();
-    /** When all partitions were last looked at because the metadata had changed. */
+    /** When all partitions were last looked at. */
     private volatile long lookedNanos;
 
     private volatile boolean closing;
@@ -130,7 +130,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             notStarted.remove(GroupId.METADATA);
             reconcile();
         });
-        every(ATTEND_EVERY, this::attend);
+        every(ATTEND_EVERY, this::attendSoon);
         every(EXPIRE_EVERY, () -> partitions.all().forEach(PartitionRuntime::expireTransactions));
         after(BALANCE_EVERY.toNanos(), this::balance);
         every(ATTEND_FAILURES_EVERY, () -> partitions.all().forEach(PartitionRuntime::attendFailures));
@@ -146,6 +146,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     /** The metadata changed; what follows from it is done soon. */
     public void metadataChanged() {
+        attendSoon();
+    }
+
+    private void attendSoon() {
         if (reconcileSoon.compareAndSet(false, true)) {
             long scaled = Math.min(
                     ATTEND_EVERY.toNanos(),

@@ -48,7 +48,7 @@ public final class Rebuild {
                 if (back.isEmpty() && needsAnotherNode(image, partition)) {
                     homeless.add(partition);
                 }
-            } else if (!partition.moving()) {
+            } else if (!partition.moving() && hasDamage(partition, reports)) {
                 isLeftOut(image, partition, reports).ifPresent(begun::add);
             }
         }
@@ -58,6 +58,16 @@ public final class Rebuild {
         }
         begun.stream().limit(Math.max(0, atATime - underway)).forEach(steps::add);
         return steps;
+    }
+
+    /** Asked of every partition at each tick, so it allocates nothing. */
+    private static boolean hasDamage(Partition partition, NodeReports reports) {
+        for (int i = 0; i < partition.replicas().size(); i++) {
+            if (reports.isDamaged(partition.replicas().get(i).node(), partition.id())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Leaves out the damaged replica, if it is the only one, its node is there to take it back, and those that remain are a majority. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +66,11 @@ public final class Repair {
         List<Partition> drains = new ArrayList<>();
         Filling filling = new Filling(image);
         int underway = 0;
+        Set<Replica> staying = staying(image);
         for (Partition partition : image.partitions().values()) {
+            if (!partition.moving() && staying.containsAll(partition.replicas())) {
+                continue;
+            }
             if (partition.goal().stream().anyMatch(replica -> isLost(image, replica))) {
                 lost.add(partition);
             } else if (partition.moving()) {
@@ -97,6 +102,14 @@ public final class Repair {
                 .limit(Math.max(0, draining - underway))
                 .forEach(partition -> add(moves, partition, drained(image, partition, placer)));
         return moves;
+    }
+
+    /** The replicas that are neither lost nor draining. */
+    private static Set<Replica> staying(MetadataImage image) {
+        return image.nodes().values().stream()
+                .filter(node -> !node.draining())
+                .map(Node::replica)
+                .collect(Collectors.toSet());
     }
 
     /** How many partitions could not leave a node if it were drained now: every other living node has them already. */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * belongs to fails again and again; at a fixed interval, thousands of them would take more CPU than the node's work. Thread-safe.
  */
 final class RetryPace {
-    private static final long APART_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private long lastSlotNanos;
 

@@ -14,10 +14,10 @@ class RetryPaceTest {
     void fewRetriesKeepTheirIntervalAndThousandsAreSpaced() {
         List<Long> waits =
                 Stream.generate(() -> pace.reserve(100, 0)).limit(10_000).toList();
-        assertThat(waits.subList(0, 200)).containsOnly(100L);
-        assertThat(waits.get(1_999)).isEqualTo(1_000);
-        assertThat(waits.get(9_999)).isEqualTo(5_000);
+        assertThat(waits.subList(0, 50)).containsOnly(100L);
+        assertThat(waits.get(499)).isEqualTo(1_000);
+        assertThat(waits.get(9_999)).isEqualTo(20_000);
 
-        assertThat(pace.reserve(100, TimeUnit.SECONDS.toNanos(5))).isEqualTo(100);
+        assertThat(pace.reserve(100, TimeUnit.SECONDS.toNanos(20))).isEqualTo(100);
     }
 }

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ElectionDirector implements NodeLiveness.Listener, AutoCloseable {
     private static final long SWEEP_MILLIS = 250;
+    private static final long LONGEST_SWEEP_MILLIS = 1_000;
     /** How often turns are passed on while replicas wait for theirs. */
     private static final long TURNS_MILLIS = 5;
     /** So often a candidate may try in vain before it goes behind the next in line of other groups. */
@@ -173,7 +174,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void sweep() {
-        after(SWEEP_MILLIS, this::sweep);
+        after(Math.min(LONGEST_SWEEP_MILLIS, scale.of(SWEEP_MILLIS)), this::sweep);
         long now = System.nanoTime();
         List<ReplicaElections> routine = new ArrayList<>();
         for (ReplicaElections replica : replicas.values()) {
