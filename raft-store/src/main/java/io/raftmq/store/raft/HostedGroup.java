@@ -8,7 +8,7 @@ interface HostedGroup extends RaftGroup {
     /** Whether it is out of action. */
     boolean quarantined();
 
-    /** Looks after what no event triggers; called several times a second, and cheap when there is nothing to do. */
+    /** Looks after what no event triggers; called every 100 ms, or less often with thousands of groups. Cheap when idle. */
     void tick();
 
     /** Null while the replica does not run. */

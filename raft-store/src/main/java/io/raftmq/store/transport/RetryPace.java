@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class RetryPace {
     private static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** JRaft retries after its heartbeat interval at the latest. Later slots would go unused, and pile up while the peer is down. */
+    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private long lastSlotNanos;
 
@@ -17,7 +19,7 @@ final class RetryPace {
 
     /** Reserves a slot for one retry, and returns the milliseconds until it: at least {@code leastMillis}. */
     synchronized long reserve(long leastMillis, long nowNanos) {
-        long waitNanos = Math.max(0, lastSlotNanos - nowNanos) + APART_NANOS;
+        long waitNanos = Math.min(LONGEST_NANOS, Math.max(0, lastSlotNanos - nowNanos) + APART_NANOS);
         lastSlotNanos = nowNanos + waitNanos;
         return Math.max(leastMillis, TimeUnit.NANOSECONDS.toMillis(waitNanos));
     }

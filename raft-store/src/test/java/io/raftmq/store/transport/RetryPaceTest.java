@@ -20,4 +20,16 @@ class RetryPaceTest {
 
         assertThat(pace.reserve(100, TimeUnit.SECONDS.toNanos(20))).isEqualTo(100);
     }
+
+    /** JRaft retries after 30 s at the latest, so that many retries reserve slots faster than they pass. */
+    @Test
+    void aLongOutageLeavesNoBacklogBeyondOneHeartbeatInterval() {
+        long round = TimeUnit.SECONDS.toNanos(30);
+        for (int rounds = 0; rounds < 10; rounds++) {
+            for (int retry = 0; retry < 20_000; retry++) {
+                pace.reserve(500, rounds * round);
+            }
+        }
+        assertThat(pace.reserve(100, 10 * round)).isEqualTo(100);
+    }
 }
