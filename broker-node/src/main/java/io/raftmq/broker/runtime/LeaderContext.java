@@ -159,6 +159,7 @@ public final class LeaderContext {
     void applyRetention(Retention retention, Predicate<String> subscribes) {
         trim(retention, subscribes);
         leader().decideForgetProducers(nowMs());
+        leader().decideForgetClaims(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());

@@ -136,6 +136,40 @@ class PackedClaimsTest {
     }
 
     @Test
+    void abandonedClaimsAreRemovedWithoutALaterClaim() {
+        r.claim(0, 600, 1);
+        r.claim(600, 1_200, 1);
+        r.restart();
+        r.p.now += LEASE + KeyClaim.GRACE_MS - 1;
+        assertThat(r.p.leader.decideForgetClaims(r.p.now)).isEqualTo(new Decision.Done<>(0));
+        r.p.now++;
+        assertThat(r.p.committed(r.p.leader.decideForgetClaims(r.p.now))).isEqualTo(1_000);
+        assertThat(r.p.committed(r.p.leader.decideForgetClaims(r.p.now))).isEqualTo(200);
+        r.hasRows(0, 0);
+        assertThat(r.p.machine.claims()).isZero();
+    }
+
+    @Test
+    void removingAbandonedClaimsSkipsThoseThatEntriesInFlightChange() {
+        r.claim(0, 3, 1);
+        r.p.now += LEASE + KeyClaim.GRACE_MS;
+        ClaimBatchRequest.Builder batch = ClaimBatchRequest.newBuilder();
+        batch.addSettlementsBuilder().setKey("k0").setToken(1).setAction(ClaimAction.CLAIM_RELEASE);
+        batch.addSettlementsBuilder()
+                .setKey("k1")
+                .setToken(2)
+                .setAction(ClaimAction.CLAIM_SUCCEED)
+                .setDurationMs(HOUR);
+        r.p.waiting(r.decide(batch));
+        Decision<Integer> first = r.p.leader.decideForgetClaims(r.p.now);
+        assertThat(r.p.leader.decideForgetClaims(r.p.now)).isEqualTo(new Decision.Done<>(0));
+        assertThat(r.p.committed(first)).isEqualTo(1);
+        r.hasRows(1, 0);
+        assertThat(r.p.machine.claims()).isEqualTo(1);
+        assertThat(r.claim(1, 2, 2)).extracting(ClaimAnswer::verdict).containsExactly(Verdict.SUCCEEDED);
+    }
+
+    @Test
     void aFailedProposalChangesNoPackedClaim() {
         r.claim(0, 1, 1);
         ClaimBatchRequest.Builder batch = claims(1, 2, 1);

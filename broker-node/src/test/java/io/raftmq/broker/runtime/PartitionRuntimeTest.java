@@ -18,6 +18,7 @@ import io.raftmq.broker.read.BatchReader;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.PingRequest;
@@ -337,6 +338,30 @@ class PartitionRuntimeTest {
             group.commitAll();
             return bodies() == needed;
         });
+    }
+
+    @Test
+    void theRetentionCheckRemovesExpiredPackedClaims() throws Exception {
+        ClaimBatchRequest.Builder batch = ClaimBatchRequest.newBuilder().setGroup("g");
+        batch.addClaimsBuilder().setKey("k").setOwner(1).setLeaseMs(1_000);
+        runtime.onLeaderStart(1);
+        runtime.whileLeading(leader -> leader.leader().decideClaimBatch(batch.build(), leader.nowMs()));
+        await(() -> {
+            group.commitAll();
+            return hasPackedClaims();
+        });
+        runtime.onLeaderStop();
+        votersTimeMs += 3_600_000;
+        runtime.onLeaderStart(2);
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
+        await(() -> {
+            group.commitAll();
+            return !hasPackedClaims();
+        });
+    }
+
+    private boolean hasPackedClaims() {
+        return group.state().floor(new byte[] {0x3E}, new byte[] {0x3F}, (key, value) -> true);
     }
 
     /** Stored batches that are kept for other reasons than their place in the queue. */

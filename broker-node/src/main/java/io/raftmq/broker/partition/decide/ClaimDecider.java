@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.broker.partition.result.ClaimBatchAnswer;
+import io.raftmq.broker.partition.state.Claims;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.Hash128;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
@@ -34,9 +35,11 @@ final class ClaimDecider {
     private static final int MAX_BATCH = 1_000;
 
     private final Pipeline pipeline;
+    private final Claims applied;
     private final BooleanSupplier mayPack;
 
-    ClaimDecider(Pipeline pipeline, BooleanSupplier mayPack) {
+    ClaimDecider(Pipeline pipeline, Claims applied, BooleanSupplier mayPack) {
+        this.applied = applied;
         this.mayPack = mayPack;
         this.pipeline = pipeline;
     }
@@ -181,6 +184,28 @@ final class ClaimDecider {
         long until = time + request.getDurationMs();
         KeyClaim claim = new KeyClaim(found.token(), succeeds ? 0 : found.owner(), succeeds, until);
         return new Decision.Await<>(put(key, found, claim, time), until);
+    }
+
+    /** Packed claims take heap on every replica, so their removal must not depend on a later claim. */
+    Decision<Integer> decideForget(long nowMs) {
+        Decision.Refused<Integer> refused = pipeline.refused();
+        if (refused != null) {
+            return refused;
+        }
+        long time = pipeline.time(nowMs);
+        List<Due> expired = applied.expiredPacked(time).stream()
+                .filter(this::isCurrent)
+                .limit(FORGOTTEN_WHEN_FULL)
+                .toList();
+        return expired.isEmpty()
+                ? new Decision.Done<>(0)
+                : new Decision.Await<>(pipeline.append(new DropClaims(expired), time), expired.size());
+    }
+
+    /** False if an entry in flight removes the claim or changes its expiry. */
+    private boolean isCurrent(Due due) {
+        KeyClaim claim = find(due.key());
+        return claim != null && claim.forgetAtMs() == due.forgetAtMs();
     }
 
     private static KeyHash hash(String group, String key) {

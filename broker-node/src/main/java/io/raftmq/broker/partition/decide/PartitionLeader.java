@@ -123,7 +123,7 @@ public final class PartitionLeader {
         trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
-        claim = new ClaimDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
+        claim = new ClaimDecider(pipeline, applied.claims, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
         ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }
@@ -427,6 +427,11 @@ public final class PartitionLeader {
     /** Settles and then takes many claims, and answers once all of that is committed. INVALID_ARGUMENT. */
     public Decision<ClaimBatchAnswer> decideClaimBatch(ClaimBatchRequest request, long nowMs) {
         return claim.decideBatch(request, nowMs);
+    }
+
+    /** Removes expired packed claims, at most 1,000 a call; returns how many. */
+    public Decision<Integer> decideForgetClaims(long nowMs) {
+        return claim.decideForget(nowMs);
     }
 
     /** Whether the group has outstanding messages of FIFO message groups, counting what is decided and not yet applied. */

@@ -14,6 +14,8 @@ import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The claims held in a partition, as applied or as a leader foresees them, and what their records do to them. */
@@ -69,6 +71,11 @@ public final class Claims {
     /** The greatest token given. */
     public long lastToken() {
         return lastToken;
+    }
+
+    /** The packed claims that have expired at {@code nowMs}, in no particular order; none in a leader's view. */
+    public Collection<Due> expiredPacked(long nowMs) {
+        return packed == null ? List.of() : packed.dueHere(0, nowMs + 1);
     }
 
     void skipTokens(long count) {

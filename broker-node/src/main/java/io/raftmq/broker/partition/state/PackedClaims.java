@@ -126,7 +126,8 @@ final class PackedClaims implements StoredKeys<KeyClaim> {
         }
     }
 
-    private Queue<Due> dueHere(long fromMs, long beforeMs) {
+    /** As {@link #due}, but only the packed claims; it reads no rows. */
+    Queue<Due> dueHere(long fromMs, long beforeMs) {
         Queue<Due> due = new PriorityQueue<>(EXPIRY_ORDER);
         if (earliestMs < beforeMs) {
             earliestMs = Long.MAX_VALUE;
