@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.runtime.PartitionStatus;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;
@@ -29,10 +30,13 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.store.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,6 +194,55 @@ class LeasingTest {
                 .toList());
         Nodes.await("refused", () -> node.ask(ApiKey.RECEIVE, poll).failed());
         assertThat(SingleNode.code(node.ask(ApiKey.RECEIVE, poll))).isEqualTo(ErrorCode.BUSY);
+    }
+
+    @Test
+    void anAckThatFreesAllMessageGroupsLeasesTheNextRunsInItsOwnEntry() throws Exception {
+        long uid = topic("freed", 0);
+        ReceiveRequest poll = ReceiveRequest.newBuilder()
+                .setTopicUid(uid)
+                .setGroup("freed")
+                .setStart(io.raftmq.client.wire.proto.StartFrom.START_EARLIEST)
+                .setMaxMessages(100)
+                .setLaneRun(2)
+                .setInvisibleMs((int) LEASE.toMillis())
+                .setMaxWaitMs(30_000)
+                .build();
+        producer.sendBatch(IntStream.range(0, 8)
+                .mapToObj(i -> Message.builder("freed")
+                        .messageGroup("g" + i % 2)
+                        .body("m")
+                        .build())
+                .toList());
+        AckRequest.Builder ack = AckRequest.newBuilder().setTopicUid(uid).setGroup("freed");
+        node.ask(ApiKey.RECEIVE, poll)
+                .as(ReceiveResponse.parser())
+                .getLeasesList()
+                .forEach(lease -> ack.addRuns(AckRun.newBuilder()
+                        .setFirstOffset(lease.getFirstOffset())
+                        .setCount(lease.getCount())
+                        .setLeaseId(lease.getLeaseId())));
+        assertThat(ack.getRunsList()).extracting(AckRun::getFirstOffset).containsExactly(0L, 1L, 2L, 3L);
+        PartitionStatus status = node.node.view().partitions().all().stream()
+                .filter(partition -> partition.id().equals(new GroupId(uid, 0)))
+                .findFirst()
+                .orElseThrow()
+                .status();
+        long before = status.appliedIndex();
+
+        // On one connection, so that the poll is waiting when the ack arrives.
+        try (WireProbe probe = new WireProbe(node.node.clientPort())) {
+            probe.send(WireProbe.frame(ApiKey.RECEIVE.id(), 0, 1, poll.toByteArray(), new byte[0]));
+            probe.send(WireProbe.frame(ApiKey.ACK.id(), 0, 2, ack.build().toByteArray(), new byte[0]));
+            WireProbe.Reply one = probe.read();
+            WireProbe.Reply other = probe.read();
+            assertThat((one.correlation() == 1 ? one : other)
+                            .as(ReceiveResponse.parser())
+                            .getLeasesList())
+                    .extracting(lease -> lease.getFirstOffset())
+                    .containsExactly(4L, 5L, 6L, 7L);
+        }
+        assertThat(status.appliedIndex()).isEqualTo(before + 1);
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.client.wire.proto.ReceiveRequest;
@@ -147,6 +149,80 @@ class LazyParkingTest {
         partition.committed(partition.leader.decideReceive(request(0), partition.now));
         assertThat(parked()).isEqualTo(16);
         partition.refused(partition.leader.decideReceive(request(5_000), partition.now), ErrorCode.BUSY);
+    }
+
+    /** Trims all messages, and returns how many the group lost. */
+    private long trimAll() {
+        long skipped = 0;
+        Trimmed trimmed;
+        do {
+            trimmed = partition.committed(partition.leader.decideTrim(new Retention(0, -1, 0), partition.now));
+            skipped += trimmed.skipped().getOrDefault(TestPartition.GROUP, 0L);
+        } while (trimmed.stoppedShort());
+        assertThat(partition.machine.logStartOffset()).isEqualTo(partition.machine.endOffset());
+        return skipped;
+    }
+
+    private void ackAll() {
+        List.copyOf(held.keySet()).forEach(this::ack);
+    }
+
+    @Test
+    void retentionSparesTheBacklogThatWasNotParked() {
+        for (int i = 0; i < 1_100; i++) {
+            produceInterleaved(2, 2);
+            if (i % 500 == 499 || i == 1_099) {
+                poll();
+            }
+        }
+        assertThat(parked()).isZero();
+        ack(0, 2); // one lane is free when the trim comes
+        assertThat(trimAll()).isZero();
+        ackAll();
+        for (long first = 4; first < 2_200; first += 4) {
+            assertThat(poll()).containsExactlyInAnyOrder(first, first + 1, first + 2, first + 3);
+            ackAll();
+        }
+    }
+
+    @Test
+    void retentionParksNoMoreThanTheTableTakes() {
+        partition = new TestPartition(new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 1_000, 10, 100, 20));
+        produceInterleaved(2, 60);
+        assertThat(poll()).hasSize(4);
+        assertThat(trimAll()).isEqualTo(40);
+        assertThat(parked()).isEqualTo(16);
+    }
+
+    @Test
+    void retentionParksNothingForAGroupThatBecameOrderly() {
+        produceInterleaved(2, 60);
+        assertThat(poll()).hasSize(4);
+        ackAll();
+        partition.committed(partition.leader.decideReceive(
+                partition.receiveRequest(1).setOrderly(true).build(), partition.now));
+        assertThat(trimAll()).isEqualTo(55);
+    }
+
+    @Test
+    void aPollThatFindsNothingDoesNotScanTheBacklogAgain() {
+        for (int i = 0; i < 600; i++) {
+            produceInterleaved(1, 1);
+        }
+        assertThat(poll()).containsExactly(0L, 1L);
+        partition.state.scanned = 0;
+        assertThat(poll()).isEmpty();
+        assertThat(partition.state.scanned).isZero();
+    }
+
+    @Test
+    void aBusyLaneAmongFreeOnesCostsNoScanPerMessage() {
+        for (int i = 0; i < 1_000; i++) {
+            produce(List.of(TestBatches.lane(i % 2 == 0 ? 1 : 1 + i)));
+        }
+        partition.state.scanned = 0;
+        assertThat(poll()).hasSizeGreaterThan(250);
+        assertThat(partition.state.scanned).isLessThan(2_000);
     }
 
     @Test

@@ -182,7 +182,7 @@ final class FreshPlan {
     private SegmentList others() {
         SegmentList way = new SegmentList();
         long cursor = group.cursor();
-        boolean goesOn = true;
+        boolean goesOn = !isAllWaiting(cursor);
         while (goesOn && hasRoom() && way.length() < MOST_WALKED) {
             int scanBytes = (int) Math.max(1, Math.min(Integer.MAX_VALUE, budget.bytesLeft()));
             List<QueueEntry> batches =
@@ -194,6 +194,14 @@ final class FreshPlan {
             }
         }
         return way;
+    }
+
+    /** A waiting poll is tried again after every entry, so finding nothing must not take a scan of the queue. */
+    private boolean isAllWaiting(long cursor) {
+        return lookahead != null
+                && hasRoom()
+                && !group.lanes().isEmpty()
+                && lookahead.allCanWait(cursor, this::canWait);
     }
 
     /** Goes over a batch; answers whether to go on behind it. */

@@ -5,11 +5,13 @@ import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.broker.partition.state.QueueScan;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.MessageTraits;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether parking would lead one group's cursor to anything but more messages to park. A parked message costs a row on every
@@ -28,6 +30,8 @@ final class LaneLookahead {
     private final int window;
     /** The last offset of each lane in [from, end). All messages there are in lanes and have no time to live. */
     private final Map<Long, Long> lastOffsets = new HashMap<>();
+    /** What is left of the last scan. One receive can query hundreds of times, each time a few messages further on. */
+    private final Deque<QueueEntry> entries = new ArrayDeque<>();
 
     private long from;
     private long end;
@@ -60,21 +64,30 @@ final class LaneLookahead {
         return scanTo(Math.min(queue.end(), offset + window), canWait);
     }
 
+    /** The offset up to which the messages from {@code offset} on are known to be in lanes and to have no time to live. */
+    long lanesEnd(long offset) {
+        return offset < from ? offset : Math.max(offset, end);
+    }
+
     private boolean scanTo(long limit, LongPredicate canWait) {
-        for (int read = 0; end < limit; read += ENTRIES_PER_SCAN) {
-            List<QueueEntry> entries = read < MAX_ENTRIES
-                    ? queue.scan(end, new QueueScan(Integer.MAX_VALUE, ENTRIES_PER_SCAN))
-                    : List.of();
-            if (entries.isEmpty()) {
+        for (int read = 0; end < limit; read++) {
+            QueueEntry entry = read < MAX_ENTRIES ? entryAtEnd() : null;
+            if (entry == null || !scan(entry, Math.min(limit, entry.endOffset()), canWait)) {
                 return false;
-            }
-            for (QueueEntry entry : entries) {
-                if (end < limit && !scan(entry, Math.min(limit, entry.endOffset()), canWait)) {
-                    return false;
-                }
             }
         }
         return true;
+    }
+
+    private @Nullable QueueEntry entryAtEnd() {
+        while (!entries.isEmpty() && entries.getFirst().endOffset() <= end) {
+            entries.removeFirst();
+        }
+        if (entries.isEmpty() || entries.getFirst().baseOffset() > end) {
+            entries.clear();
+            entries.addAll(queue.scan(end, new QueueScan(Integer.MAX_VALUE, ENTRIES_PER_SCAN)));
+        }
+        return entries.peekFirst();
     }
 
     /** Stops at the first message that cannot wait, and then returns false. */

@@ -16,9 +16,7 @@ import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +45,7 @@ final class ReceiveDecider {
     private final ExpiryDecider expiry;
     private final SpillDecider spills;
     private final LimitWarnings warnings;
-    /** By group number. */
-    private final Map<Integer, LaneLookahead> lookaheads = new HashMap<>();
+    private final LazyParking parking;
     /** Nothing is leased before; group time, ms. */
     private long restsUntilMs;
 
@@ -61,7 +58,9 @@ final class ReceiveDecider {
             FailureDecider failures,
             ExpiryDecider expiry,
             SpillDecider spills,
-            LimitWarnings warnings) {
+            LimitWarnings warnings,
+            LazyParking parking) {
+        this.parking = parking;
         this.spills = spills;
         this.warnings = warnings;
         this.places = places;
@@ -158,7 +157,7 @@ final class ReceiveDecider {
         FreshPlan fresh = new FreshPlan(
                 from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
         fresh.sift(sifting);
-        fresh.parkLazily(sifting == null && from == queue ? lookahead(request, group) : null);
+        fresh.parkLazily(from == queue ? parking.lookahead(request, group, sifting != null) : null);
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && budget.isSpent()) {
@@ -181,26 +180,6 @@ final class ReceiveDecider {
             return answer(received, entry);
         }
         return answer(received, due.again().isEmpty() ? null : before);
-    }
-
-    /**
-     * Null unless the receive is a long poll for runs of messages, as a push consumer's is. An orderly group needs none, because all
-     * that it parks is one row.
-     */
-    private @Nullable LaneLookahead lookahead(ReceiveRequest request, ConsumerGroup group) {
-        if (group.cursor() >= queue.end()) {
-            lookaheads.remove(group.number());
-            return null;
-        }
-        if (request.getMaxWaitMs() <= 0 || request.getLaneRun() <= 1 || request.getOrderly()) {
-            return null;
-        }
-        if (lookaheads.size() > pipeline.limits().maxGroups()) {
-            lookaheads.clear(); // some are of deleted groups
-        }
-        return lookaheads.computeIfAbsent(
-                group.number(),
-                number -> new LaneLookahead(queue, pipeline.limits().maxOutstandingMessages()));
     }
 
     private static long sum(List<OffsetRange> ranges) {

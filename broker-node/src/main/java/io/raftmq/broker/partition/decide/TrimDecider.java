@@ -22,8 +22,10 @@ final class TrimDecider {
     private final PartitionState applied;
     private final QueueIndex queue;
     private final TrimKeeper keeper;
+    private final LazyParking parking;
 
-    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, TrimKeeper keeper) {
+    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, TrimKeeper keeper, LazyParking parking) {
+        this.parking = parking;
         this.keeper = keeper;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -41,7 +43,7 @@ final class TrimDecider {
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
-        long possible = keeper.keep(queue, start, target, time);
+        long possible = keeper.keep(queue, start, parking.parkBelow(target, time), time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
         return new Decision.Await<>(
                 pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));
