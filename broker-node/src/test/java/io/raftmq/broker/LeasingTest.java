@@ -240,7 +240,7 @@ class LeasingTest {
                             .as(ReceiveResponse.parser())
                             .getLeasesList())
                     .extracting(lease -> lease.getFirstOffset())
-                    .containsExactly(4L, 5L, 6L, 7L);
+                    .containsExactly(4L, 6L, 5L, 7L);
         }
         assertThat(status.appliedIndex()).isEqualTo(before + 1);
     }

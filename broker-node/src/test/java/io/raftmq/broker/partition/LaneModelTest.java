@@ -17,7 +17,7 @@ class LaneModelTest {
     private static final int STEPS = 6_000;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 1017, 2580220519489771753L})
+    @ValueSource(longs = {1, 2, 3, 4, 1017, 2580220519489771753L})
     void holdUnderFaults(long seed) {
         run(seed);
     }
@@ -27,24 +27,18 @@ class LaneModelTest {
         run(ThreadLocalRandom.current().nextLong());
     }
 
-    @Test
-    void holdUnderFaultsWhenParkingIsLazy() {
-        simulate(5, true);
-    }
-
     static void run(long seed) {
         try {
-            simulate(seed, false);
+            simulate(seed);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("seed " + seed, e);
         }
     }
 
-    private static void simulate(long seed, boolean lanesOnly) {
+    private static void simulate(long seed) {
         Random random = new Random(seed);
         ModelCluster cluster = new ModelCluster(random);
         ModelTraits traits = new ModelTraits(random, cluster);
-        traits.lanesOnly = lanesOnly;
         Set<Long> leaseIds = new HashSet<>();
         List<ModelLaneGroup> groups = List.of(
                 new ModelLaneGroup(random, cluster, traits, "one by one", leaseIds, 0),

@@ -93,7 +93,6 @@ class ModelGroup {
                 .setInvisibleMs(1_000 + random.nextInt(4_000))
                 .setStart(StartFrom.START_EARLIEST)
                 .setLaneRun(laneRun())
-                .setMaxWaitMs(messages == 3 ? 0 : 5_000) // a long poll parks lazily
                 .build();
         Received watched = messages % 2 == 0 ? watch(request) : null;
         Decision<Received> decision = cluster.leader().decideReceive(request, cluster.now);

@@ -17,8 +17,6 @@ final class ModelTraits {
     private final ModelCluster cluster;
     private final Map<Long, MessageTraits> seen = new HashMap<>();
     private long nextToSee;
-    /** Every message is in a lane and has no other trait. */
-    boolean lanesOnly;
 
     ModelTraits(Random random, ModelCluster cluster) {
         this.random = random;
@@ -37,7 +35,7 @@ final class ModelTraits {
     }
 
     private MessageTraits any() {
-        return switch (random.nextInt(lanesOnly ? 4 : 8)) {
+        return switch (random.nextInt(8)) {
             case 0, 1, 2, 3 -> TestBatches.lane(1 + random.nextInt(LANES));
             case 4 -> TestBatches.priority(1 + random.nextInt(9));
             case 5 -> TestBatches.ttl(1 + random.nextInt(4_000));

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** A group's key-value state in memory. Like the real one, it shows a batch's changes only once that is committed. */
 public final class TestState implements StateReader {
     private final TreeMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
-    /** Rows that scans have visited. */
-    long scanned;
 
     /** Changes in order, applied by {@link #commit}. */
     public final class Batch implements StateWriter {
@@ -76,7 +74,6 @@ public final class TestState implements StateReader {
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
         for (Map.Entry<byte[], byte[]> entry : map.subMap(from, to).entrySet()) {
-            scanned++;
             if (!visitor.visit(entry.getKey(), entry.getValue())) {
                 return;
             }

@@ -53,10 +53,6 @@ final class FreshPlan {
     /** By priority: messages of it below this are taken, or passed over, by its own cursor. */
     private final long[] covered = new long[ConsumerGroup.MAX_PRIORITY + 1];
 
-    private @Nullable LaneLookahead lookahead;
-    /** The lookahead found something to park for, and nothing was leased since. */
-    private boolean worthParking;
-
     private boolean keepExpired;
     private long expired;
     private int leased;
@@ -77,11 +73,6 @@ final class FreshPlan {
     /** Has what does not pass the group's filter passed over; null: it has none. */
     void sift(@Nullable Sifting known) {
         sifting = known;
-    }
-
-    /** Makes the plan end instead of parking messages that lead to nothing to lease; null: it always parks. */
-    void parkLazily(@Nullable LaneLookahead ahead) {
-        lookahead = ahead;
     }
 
     private boolean byPriority() {
@@ -182,7 +173,7 @@ final class FreshPlan {
     private SegmentList others() {
         SegmentList way = new SegmentList();
         long cursor = group.cursor();
-        boolean goesOn = !isAllWaiting(cursor);
+        boolean goesOn = true;
         while (goesOn && hasRoom() && way.length() < MOST_WALKED) {
             int scanBytes = (int) Math.max(1, Math.min(Integer.MAX_VALUE, budget.bytesLeft()));
             List<QueueEntry> batches =
@@ -194,14 +185,6 @@ final class FreshPlan {
             }
         }
         return way;
-    }
-
-    /** A waiting poll is tried again after every entry, so finding nothing must not take a scan of the queue. */
-    private boolean isAllWaiting(long cursor) {
-        return lookahead != null
-                && hasRoom()
-                && !group.lanes().isEmpty()
-                && lookahead.allCanWait(cursor, this::canWait);
     }
 
     /** Goes over a batch; answers whether to go on behind it. */
@@ -263,28 +246,16 @@ final class FreshPlan {
         if (before >= 0 && before < delivery.laneRun()) {
             lease(way, batch, offset, 1, lane);
             lanes.put(lane, before + 1);
-        } else if (isWorthParking(offset)) {
+        } else {
             add(way, 1, Fate.PARKED, lane);
             parked++;
         }
-    }
-
-    private boolean isWorthParking(long offset) {
-        worthParking = worthParking || lookahead == null || !lookahead.allCanWait(offset, this::canWait);
-        return worthParking;
-    }
-
-    /** A blocked lane's messages cannot: once parked they can be spilled, which makes room to reach other lanes. */
-    private boolean canWait(long lane) {
-        Integer leasedHere = lanes.get(lane);
-        return leasedHere == null ? group.lanes().isAdvancing(lane) : leasedHere >= delivery.laneRun();
     }
 
     private void lease(SegmentList way, QueueEntry batch, long offset, int most, long lane) {
         int count = budget.take(batch, offset, offset + most);
         add(way, count, Fate.LEASED, lane);
         leased += count;
-        worthParking = false;
     }
 
     private void add(SegmentList way, int count, Fate fate, long lane) {

@@ -113,16 +113,14 @@ public final class PartitionLeader {
         spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
         failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
-        LazyParking parking = new LazyParking(pipeline, queue);
-        receive = new ReceiveDecider(
-                pipeline, applied, queue, opener, places, failures, expiry, spills, warnings, parking);
+        receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener);
         classic = new ClassicDecider(pipeline, applied, opener);
         idleGroups = new IdleGroupDecider(pipeline, applied, opener);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters);
-        trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts), parking);
+        trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
         claim = new ClaimDecider(pipeline, applied.claims, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);

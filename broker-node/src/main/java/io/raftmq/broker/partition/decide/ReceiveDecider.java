@@ -45,7 +45,6 @@ final class ReceiveDecider {
     private final ExpiryDecider expiry;
     private final SpillDecider spills;
     private final LimitWarnings warnings;
-    private final LazyParking parking;
     /** Nothing is leased before; group time, ms. */
     private long restsUntilMs;
 
@@ -58,9 +57,7 @@ final class ReceiveDecider {
             FailureDecider failures,
             ExpiryDecider expiry,
             SpillDecider spills,
-            LimitWarnings warnings,
-            LazyParking parking) {
-        this.parking = parking;
+            LimitWarnings warnings) {
         this.spills = spills;
         this.warnings = warnings;
         this.places = places;
@@ -157,7 +154,6 @@ final class ReceiveDecider {
         FreshPlan fresh = new FreshPlan(
                 from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
         fresh.sift(sifting);
-        fresh.parkLazily(from == queue ? parking.lookahead(request, group, sifting != null) : null);
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && budget.isSpent()) {

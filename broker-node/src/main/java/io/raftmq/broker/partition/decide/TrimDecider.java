@@ -22,10 +22,8 @@ final class TrimDecider {
     private final PartitionState applied;
     private final QueueIndex queue;
     private final TrimKeeper keeper;
-    private final LazyParking parking;
 
-    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, TrimKeeper keeper, LazyParking parking) {
-        this.parking = parking;
+    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, TrimKeeper keeper) {
         this.keeper = keeper;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -43,7 +41,7 @@ final class TrimDecider {
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
-        long possible = keeper.keep(queue, start, parking.parkBelow(target, time), time);
+        long possible = keeper.keep(queue, start, target, time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
         return new Decision.Await<>(
                 pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));

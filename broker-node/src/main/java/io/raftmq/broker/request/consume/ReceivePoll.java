@@ -118,11 +118,7 @@ final class ReceivePoll implements Poll {
             call.fail(unreadable);
             return Attempt.ANSWERED;
         }
-        // The last attempt does not wait, so it parks what was put off, and a stalled group's table fills up and is
-        // reported.
-        ReceiveRequest asked =
-                last ? within(allowed).toBuilder().clearMaxWaitMs().build() : within(allowed);
-        Decision<Received> decision = decide(leader, asked, known, last);
+        Decision<Received> decision = decide(leader, within(allowed), known, last);
         if (decision instanceof Decision.Refused<Received> refused) {
             if (refused.code() == ErrorCode.BUSY && !last && request.getMaxWaitMs() > 0) {
                 retryAtMs = leader.nowMs() + refused.retryAfterMs();

@@ -68,12 +68,6 @@ public final class Lanes {
         return isResident(lane) || spilled.hasLane(lane);
     }
 
-    /** Whether the lane is busy, and not blocked by a head that waits for a retry. */
-    public boolean isAdvancing(long lane) {
-        TreeMap<Long, Run> ofLane = byLane.get(lane);
-        return ofLane != null && !ofLane.firstEntry().getValue().isFailed();
-    }
-
     /** Whether no lane is resident. */
     public boolean isEmpty() {
         return byLane.isEmpty();
