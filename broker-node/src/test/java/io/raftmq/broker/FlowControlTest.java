@@ -23,6 +23,11 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumer;
 import io.raftmq.client.StreamConsumerOptions;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ProduceRequest;
+import io.raftmq.store.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -101,6 +106,27 @@ class FlowControlTest {
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
                 .as("120 messages at 30 a second, 30 of them at once")
                 .isGreaterThan(Duration.ofMillis(2_500));
+    }
+
+    @Test
+    void aSendThatAReplicaRefusesBecauseItDoesNotLeadUsesNoQuota() throws Exception {
+        long uid = cluster.createTopic("t", 1);
+        cluster.awaitPreferredLeader(uid);
+        BrokerNode follower = cluster.node(cluster.leaderOf(uid) % 3 + 1);
+        client.admin().setQuota(new Quota(Quota.Kind.TOPIC, "t", 0, 1, 0, 0));
+        Nodes.await(
+                "the follower has the quota and its replica",
+                () -> !follower.api().image().quotas().isEmpty()
+                        && follower.view().partitions().get(new GroupId(uid, 0)) != null);
+
+        ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
+        byte[] hoursOfQuota = WireProbe.batch(BatchHeader.NO_PRODUCER, 0, new byte[32 << 10]);
+        try (WireProbe probe = new WireProbe(follower.clientPort())) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(probe.ask(ApiKey.PRODUCE, request, hoursOfQuota).code())
+                        .isEqualTo(ErrorCode.NOT_LEADER);
+            }
+        }
     }
 
     @Test

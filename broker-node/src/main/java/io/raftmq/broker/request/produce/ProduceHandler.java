@@ -72,14 +72,15 @@ final class ProduceHandler implements ApiHandler {
         }
         int count = batch.header().count();
         int bytes = batch.header().totalBytes();
-        if (!flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
-            return;
-        }
         long window = config(request.getTopicUid())
                 .map(TopicConfig::dedupeWindowMs)
                 .orElse(TopicConfig.DEFAULT_DEDUPE_WINDOW_MS);
         String owner = Callers.owner(call, partitions.image());
         partition.submit(call, leader -> {
+            // Charged only by a leader: otherwise the retry of a redirected send would find the quota used up.
+            if (!flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
+                return;
+            }
             Decision<Produced> decision = decide(leader, request, batch, window, owner);
             if (decision instanceof Decision.Done<Produced> done
                     && !done.answer().undecided().isEmpty()) {
