@@ -76,7 +76,7 @@ final class ElectionTurns {
 
     /** As {@link #ask}, but ahead of all that are waiting with the same place. */
     void askAhead(Candidate candidate, int place) {
-        line.add(new Waiting(candidate, place, - ++asked));
+        line.add(new Waiting(candidate, place, -1 - asked++));
     }
 
     /** Gives the next their turn, as far as there is room. */
