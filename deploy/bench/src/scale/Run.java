@@ -171,7 +171,10 @@ final class Run {
         FutureTask<Double> task = new FutureTask<>(() -> {
             long began = System.nanoTime();
             work.run();
-            return (System.nanoTime() - began) / 1e9;
+            double seconds = (System.nanoTime() - began) / 1e9;
+            // Clients can find new leaders before the metadata shows them.
+            await(pollMillis, () -> partitions.describe().stream().noneMatch(mayElect));
+            return seconds;
         });
         new Thread(task, "phase").start();
         double seconds;
@@ -180,8 +183,6 @@ final class Run {
         } catch (TimeoutException e) {
             throw new TimeoutException("\"" + name + "\" did not end within " + limit.toSeconds() + " s; goal MISSED");
         }
-        // Clients can find new leaders before the metadata shows them.
-        await(pollMillis, () -> partitions.describe().stream().noneMatch(mayElect));
         List<Partition> after = partitions.describe();
         long elections = 0;
         long needless = 0;
