@@ -74,9 +74,13 @@ final class GrpcProbe implements AutoCloseable {
 
     /** @param tls null for plaintext */
     GrpcProbe(BrokerNode node, SslContext tls) {
+        this("127.0.0.1", node, tls);
+    }
+
+    GrpcProbe(String host, BrokerNode node, SslContext tls) {
         String address = node.grpcAddress().orElseThrow();
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                new InetSocketAddress("127.0.0.1", Integer.parseInt(address.substring(address.indexOf(':') + 1))));
+                new InetSocketAddress(host, Integer.parseInt(address.substring(address.indexOf(':') + 1))));
         channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
                 .directExecutor()
                 .build();

@@ -8,7 +8,6 @@ import io.raftmq.broker.gateway.remoting.codec.RequestSigner;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,8 +27,12 @@ final class RemotingProbe implements AutoCloseable {
 
     /** @param user signs all requests with {@link #secretOf} it; null for none */
     RemotingProbe(String address, String user) throws IOException {
-        this.socket = new Socket(
-                InetAddress.getLoopbackAddress(), Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+        this("127.0.0.1", address, user);
+    }
+
+    /** For a node on another loopback address. */
+    RemotingProbe(String host, String address, String user) throws IOException {
+        this.socket = new Socket(host, Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
         this.user = user;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);

@@ -55,7 +55,11 @@ final class RestClient {
     private final String base;
 
     RestClient(int port) throws Exception {
-        base = "http://127.0.0.1:" + port + PREFIX;
+        this("127.0.0.1", port);
+    }
+
+    RestClient(String host, int port) throws Exception {
+        base = "http://" + host + ":" + port + PREFIX;
         document = JSON.readTree(http.send(
                         HttpRequest.newBuilder(URI.create(base + "/openapi.json"))
                                 .build(),

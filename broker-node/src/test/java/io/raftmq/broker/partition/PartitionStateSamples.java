@@ -73,13 +73,17 @@ public final class PartitionStateSamples {
         history.transactions();
         history.timers();
         history.claimsAndKeys();
+        return samples(history.p);
+    }
+
+    static Map<String, byte[]> samples(TestPartition partition) {
         Map<String, byte[]> samples = new TreeMap<>();
-        history.p.log.forEach((index, payload) -> {
+        partition.log.forEach((index, payload) -> {
             byte[] bytes = new byte[payload.remaining()];
             payload.duplicate().get(bytes);
             samples.put(ENTRY + "%03d".formatted(index), bytes);
         });
-        history.p
+        partition
                 .state
                 .dump()
                 .forEach((key, value) -> samples.put(STATE + key, HexFormat.of().parseHex(value)));
@@ -125,7 +129,7 @@ public final class PartitionStateSamples {
 
     /** Leaves a timer each fired, cancelled and pending; the pending one was rewritten at the log's end. */
     private void timers() {
-        p.committed(p.leader.decideProduce(withKey("far", FAR), p.now));
+        p.committed(p.leader.decideProduce(withKey("far", FAR, 1), p.now));
         long farIndex = p.index;
         long cancelled = p.committed(p.leader.decideProduce(HeldBatches.timed(FAR), p.now))
                 .heldId();
@@ -172,12 +176,12 @@ public final class PartitionStateSamples {
                 .build();
         p.committed(p.leader.decideClaim(claim, p.now));
         p.committed(p.leader.decideProduce(TestBatches.keyed(8, 0, "order-1"), p.now));
-        p.committed(p.leader.decideProduce(withKey("near", MessageRecord.UNSET), p.now));
+        p.committed(p.leader.decideProduce(withKey("near", MessageRecord.UNSET, 1), p.now));
     }
 
-    private static CheckedBatch withKey(String key, long deliverAtMs) {
+    static CheckedBatch withKey(String key, long deliverAtMs, int count) {
         RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT, 256);
-        builder.append(new MessageRecord(
+        MessageRecord message = new MessageRecord(
                 0,
                 START,
                 new byte[10],
@@ -193,7 +197,10 @@ public final class PartitionStateSamples {
                 0,
                 null,
                 0,
-                MessageRecord.UNSET));
+                MessageRecord.UNSET);
+        for (int i = 0; i < count; i++) {
+            builder.append(message);
+        }
         ByteBuf batch = builder.build(BatchHeader.CODEC_NONE);
         RecordBatchBuilder.stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
         byte[] bytes = ByteBufUtil.getBytes(batch);
@@ -202,6 +209,13 @@ public final class PartitionStateSamples {
     }
 
     public static void verify(Map<String, byte[]> stored) {
+        PartitionMachine machine = new PartitionMachine(PartitionLimits.DEFAULT);
+        machine.load(replayed(stored, KINDS));
+        verifyContent(machine);
+    }
+
+    /** Checks that replaying the stored log gives the stored state, which has keys of these kinds, and returns that state. */
+    static TestState replayed(Map<String, byte[]> stored, String kinds) {
         TestState pinned = new TestState();
         TestPartition replica = new TestPartition();
         new TreeMap<>(stored).forEach((name, bytes) -> {
@@ -216,11 +230,9 @@ public final class PartitionStateSamples {
         assertThat(pinned.dump().keySet().stream()
                         .map(key -> key.substring(0, 2))
                         .distinct())
-                .containsAll(List.of(KINDS.split(" ", -1)));
+                .containsAll(List.of(kinds.split(" ", -1)));
         assertThat(replica.state.dump()).isEqualTo(pinned.dump());
-        PartitionMachine machine = new PartitionMachine(PartitionLimits.DEFAULT);
-        machine.load(pinned);
-        verifyContent(machine);
+        return pinned;
     }
 
     private static void verifyContent(PartitionMachine machine) {

@@ -1,10 +1,12 @@
 package io.raftmq.chaos.release;
 
 import io.raftmq.broker.identity.IdentitySamples;
+import io.raftmq.broker.partition.Level3StateSamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
 import io.raftmq.broker.partition.format.RecordSamples;
 import io.raftmq.client.wire.BatchSamples;
 import io.raftmq.client.wire.ClientFrameSamples;
+import io.raftmq.meta.state.Level3MetadataSamples;
 import io.raftmq.meta.state.MetadataSamples;
 import io.raftmq.store.commitlog.LogFileSamples;
 import io.raftmq.store.raft.MembershipSamples;
@@ -34,7 +36,11 @@ enum Format {
     PARTITION_RECORDS(true, scratch -> RecordSamples.write(), (stored, scratch) -> RecordSamples.verify(stored)),
     /** The log depends on a leader's decisions. The reader's check compares the bytes of the replayed state. */
     PARTITION_STATE(
-            false, scratch -> PartitionStateSamples.write(), (stored, scratch) -> PartitionStateSamples.verify(stored));
+            false, scratch -> PartitionStateSamples.write(), (stored, scratch) -> PartitionStateSamples.verify(stored)),
+    METADATA_LEVEL_3(
+            true, scratch -> Level3MetadataSamples.write(), (stored, scratch) -> Level3MetadataSamples.verify(stored)),
+    PARTITION_STATE_LEVEL_3(
+            false, scratch -> Level3StateSamples.write(), (stored, scratch) -> Level3StateSamples.verify(stored));
 
     interface Writer {
         Map<String, byte[]> write(Path scratch) throws Exception;

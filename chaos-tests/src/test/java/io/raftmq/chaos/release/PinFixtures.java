@@ -2,6 +2,7 @@ package io.raftmq.chaos.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.GatewayContent;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.wire.scram.ClusterKey;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ final class PinFixtures {
         }
     }
 
-    /** Pins all samples, and a cluster, as the release that {@code -Drelease} names. */
+    /** Pins all samples, a cluster and its backup, as the release that {@code -Drelease} names. */
     @Test
     void release() throws Exception {
         Release release =
@@ -43,12 +44,17 @@ final class PinFixtures {
         assertThat(Instant.now())
                 .as("the clock, which libfaketime must set")
                 .isBetween(ClusterContent.WRITTEN, ClusterContent.WRITTEN.plus(Duration.ofDays(1)));
-        Path archive = cluster();
+        Map<String, String> handles = new TreeMap<>();
+        Path archive = cluster(handles);
         for (Format format : Format.values()) {
             release.write(format, samples(format));
             Release.UNRELEASED.write(format, Map.of());
         }
         Files.copy(archive, release.cluster());
+        release.writeHandles(handles);
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(release.backup()))) {
+            Archive.add(scratch.resolve("backup"), zip);
+        }
     }
 
     private Map<String, byte[]> samples(Format format) throws Exception {
@@ -56,14 +62,16 @@ final class PinFixtures {
     }
 
     /** Nodes 1 and 2 are archived after a clean shutdown. Node 3 is archived while it runs, as a crash would leave it. */
-    private Path cluster() throws Exception {
+    private Path cluster(Map<String, String> handles) throws Exception {
         Path archive = scratch.resolve("cluster.zip");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
             try (ReleaseNodes nodes = new ReleaseNodes(scratch, Map.of("retention.check", "200ms"))) {
                 nodes.start();
                 try (RaftMqClient client = nodes.connect(ClusterKey.USER, ReleaseNodes.CLUSTER_KEY)) {
                     ClusterContent.write(client);
+                    handles.putAll(GatewayContent.write(nodes.node(1), client.admin()));
                 }
+                nodes.run("backup", "create", scratch.resolve("backup").toString());
                 // The others stop first. Otherwise node 3 could acknowledge entries that its copy lacks.
                 nodes.stop(1);
                 nodes.stop(2);

@@ -17,6 +17,7 @@ record Release(String name) {
     static final Release UNRELEASED = new Release("unreleased");
 
     private static final Path ROOT = Path.of("src/test/releases");
+    private static final String HANDLES = "handles.txt";
 
     /** Those that were released, without {@link #UNRELEASED}. */
     static List<Release> released() throws IOException {
@@ -48,14 +49,46 @@ record Release(String name) {
         return directory().resolve("cluster.zip");
     }
 
+    /** Those that have a {@link #backup}. */
+    static List<Release> withBackup() throws IOException {
+        return released().stream()
+                .filter(release -> Files.exists(release.backup()))
+                .toList();
+    }
+
+    /** The archive of a backup of that cluster, in the directory {@code backup}. */
+    Path backup() {
+        return directory().resolve("backup.zip");
+    }
+
+    /** The receipts, handles and ids that the cluster's gateways gave out. Empty if the release has no gateways. */
+    Map<String, String> handles() throws IOException {
+        return readLines(HANDLES);
+    }
+
+    void writeHandles(Map<String, String> handles) throws IOException {
+        Files.write(
+                directory().resolve(HANDLES),
+                handles.entrySet().stream()
+                        .map(handle -> handle.getKey() + "=" + handle.getValue())
+                        .toList());
+    }
+
     /** Empty if the release does not have the format. */
     Map<String, byte[]> read(Format format) throws IOException {
         Map<String, byte[]> samples = new TreeMap<>();
-        Path file = directory().resolve(format.fileName());
+        readLines(format.fileName())
+                .forEach((sample, hex) -> samples.put(sample, HexFormat.of().parseHex(hex)));
+        return samples;
+    }
+
+    private Map<String, String> readLines(String fileName) throws IOException {
+        Map<String, String> samples = new TreeMap<>();
+        Path file = directory().resolve(fileName);
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
-                String[] nameAndBytes = line.split("=", 2);
-                samples.put(nameAndBytes[0], HexFormat.of().parseHex(nameAndBytes[1]));
+                String[] nameAndValue = line.split("=", 2);
+                samples.put(nameAndValue[0], nameAndValue[1]);
             }
         }
         return samples;

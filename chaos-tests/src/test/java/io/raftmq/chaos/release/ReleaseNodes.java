@@ -1,5 +1,7 @@
 package io.raftmq.chaos.release;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
@@ -7,6 +9,8 @@ import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.FreePorts;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.cli.RaftMqCli;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -44,9 +48,10 @@ final class ReleaseNodes implements AutoCloseable {
     private final Map<Integer, BrokerNode> nodes = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final int clientPort = FreePorts.base();
+    private final Path keyFile;
 
     ReleaseNodes(Path directory, Map<String, String> more) throws ConfigException, IOException {
-        Path keyFile = Files.writeString(directory.resolve("key"), CLUSTER_KEY);
+        keyFile = Files.writeString(directory.resolve("key"), CLUSTER_KEY);
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
         String initial = IDS.stream()
                 .map(id -> id + "@" + host(id) + ":" + RAFT_PORT + ":" + clientPort)
@@ -58,7 +63,8 @@ final class ReleaseNodes implements AutoCloseable {
             settings.put("listen.host", host(id));
             settings.put("raft.port", Integer.toString(RAFT_PORT));
             settings.put("client.port", Integer.toString(clientPort));
-            settings.put("http.port", "-1");
+            List.of("http.port", "grpc.port", "rocketmq.namesrv.port", "rocketmq.broker.port")
+                    .forEach(port -> settings.put(port, "0"));
             settings.put("cluster.initial", initial);
             // Connections to any loopback address come from this one.
             settings.put("cluster.join-from", "127.0.0.1");
@@ -113,6 +119,20 @@ final class ReleaseNodes implements AutoCloseable {
         return RaftMqClient.connect(ClientOptions.builder(bootstrap)
                 .credentials(user, password.toCharArray())
                 .build());
+    }
+
+    BrokerNode node(int id) {
+        return nodes.get(id);
+    }
+
+    /** Runs a command with the cluster key. It must succeed. */
+    void run(String... arguments) {
+        List<String> line = new ArrayList<>(List.of(arguments));
+        line.addAll(List.of("-b", host(1) + ":" + clientPort, "--key-file", keyFile.toString()));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        assertThat(RaftMqCli.run(output, output, line.toArray(String[]::new)))
+                .as("%s", output)
+                .isZero();
     }
 
     void stop(int id) {

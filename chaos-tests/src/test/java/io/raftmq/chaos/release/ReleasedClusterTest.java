@@ -7,6 +7,7 @@ import static io.raftmq.chaos.release.ClusterContent.WORK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftmq.broker.GatewayContent;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClaimStatus;
@@ -25,6 +26,9 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.User;
+import io.raftmq.meta.record.FeatureLevel;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +56,7 @@ final class ReleasedClusterTest {
         try (ReleaseNodes nodes = new ReleaseNodes(directory, settings)) {
             nodes.start();
             try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
-                findMetadata(client.admin());
+                findMetadata(client.admin(), release);
                 for (int node : ReleaseNodes.IDS) {
                     lead(client.admin(), MESSAGES, node);
                     findMessages(client);
@@ -63,16 +67,55 @@ final class ReleasedClusterTest {
                 }
                 carryOnSending(client);
                 carryOnConsuming(client);
+                if (!release.handles().isEmpty()) {
+                    try (GatewayContent gateways = new GatewayContent(nodes.node(2), client.admin())) {
+                        gateways.useHandles(release.handles());
+                        gateways.resumeGroups();
+                    }
+                }
             }
             assertThat(nodes.faults()).isEmpty();
         }
     }
 
-    private static void findMetadata(Admin admin) {
-        assertThat(admin.listTopics()).containsExactlyInAnyOrder(MESSAGES.topic(), WORK.topic(), TRIMMED.topic());
+    @ParameterizedTest
+    @MethodSource("io.raftmq.chaos.release.Release#withBackup")
+    void theBackupOfTheReleaseRestoresEverything(Release release) throws Exception {
+        Archive.extract(release.backup(), directory);
+        try (ReleaseNodes nodes = new ReleaseNodes(directory, Map.of())) {
+            nodes.start();
+            Deadline.await(
+                    ReleaseNodes.PATIENCE,
+                    () -> ReleaseNodes.IDS.stream()
+                            .allMatch(id ->
+                                    nodes.node(id).view().meta().image().featureLevel() == FeatureLevel.SUPPORTED),
+                    () -> "the feature level of a new cluster");
+            nodes.run("restore", directory.resolve("backup").toString(), "--yes");
+            try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD);
+                    GatewayContent gateways = new GatewayContent(nodes.node(2), client.admin())) {
+                findMetadata(client.admin(), release);
+                findMessages(client);
+                findGroup(client);
+                findTrimmed(client);
+                carryOnSending(client);
+                carryOnConsuming(client);
+                gateways.resumeGroups();
+            }
+            assertThat(nodes.faults()).isEmpty();
+        }
+    }
+
+    private static void findMetadata(Admin admin, Release release) throws IOException {
+        List<String> topics = new ArrayList<>(List.of(MESSAGES.topic(), WORK.topic(), TRIMMED.topic()));
+        List<User> users = new ArrayList<>(List.of(ClusterContent.ADMINISTRATOR, ClusterContent.SENDER));
+        if (!release.handles().isEmpty()) {
+            topics.addAll(GatewayContent.TOPICS);
+            users.add(GatewayContent.USER);
+        }
+        assertThat(admin.listTopics()).containsExactlyInAnyOrderElementsOf(topics);
         assertThat(admin.describeTopic(TRIMMED.topic()).orElseThrow().settings().retentionBytes())
                 .isEqualTo(5_000);
-        assertThat(admin.listUsers()).containsExactlyInAnyOrder(ClusterContent.ADMINISTRATOR, ClusterContent.SENDER);
+        assertThat(admin.listUsers()).containsExactlyInAnyOrderElementsOf(users);
         assertThat(admin.listQuotas()).containsExactly(ClusterContent.QUOTA);
         GroupDescription group = admin.describeGroup(SHARED_GROUP).orElseThrow();
         assertThat(group.subscriptions()).containsOnlyKeys(WORK.topic());

@@ -29,18 +29,17 @@ import java.util.TreeMap;
 
 /** Samples for the release fixtures: a metadata log, one record an entry, and the state that replaying it leaves. */
 public final class MetadataSamples {
-    private static final String REPLICA_1 = "{node: 1 peer {host: '10.0.0.1' port: 9712}}";
+    static final String REPLICA_1 = "{node: 1 peer {host: '10.0.0.1' port: 9712}}";
     private static final String REPLICA_2 = "{node: 2 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
     private static final String DIRECTORY_1 = "{id_high: 1 id_low: 11 peer {host: '10.0.0.1' port: 9712}}";
-    private static final String DIRECTORY_2 =
-            "{id_high: 2 id_low: 22 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
-    private static final String CONFIG =
+    static final String DIRECTORY_2 = "{id_high: 2 id_low: 22 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
+    static final String CONFIG =
             "{replication_factor: 1 retention_ms: 1000 retention_bytes: -1 max_message_bytes: 4096}";
     private static final String KEY = "'0123456789abcdef0123456789abcdef'";
-    private static final String VERIFIER = " salt: 'salt' iterations: 4096 stored_key: " + KEY + " server_key: " + KEY;
+    static final String VERIFIER = " salt: 'salt' iterations: 4096 stored_key: " + KEY + " server_key: " + KEY;
 
     /** In Protobuf's text format. */
-    private static final List<String> HISTORY = List.of(
+    static final List<String> HISTORY = List.of(
             "cluster_formed {cluster_id: 'cluster-1' nodes {id: 1 directory " + DIRECTORY_1 + "}"
                     + " nodes {id: 3 directory {id_high: 3 peer {host: '10.0.0.3' port: 9712}}}}",
             "feature_level_raised {level: 2}",
@@ -82,7 +81,11 @@ public final class MetadataSamples {
     private MetadataSamples() {}
 
     public static Map<String, byte[]> write() throws IOException {
-        World world = replayed();
+        return write(HISTORY);
+    }
+
+    static Map<String, byte[]> write(List<String> history) throws IOException {
+        World world = replayed(history);
         Map<String, byte[]> samples = new TreeMap<>();
         for (int i = 0; i < world.log.size(); i++) {
             samples.put(entryName(i), world.log.get(i).array());
@@ -95,11 +98,16 @@ public final class MetadataSamples {
     }
 
     public static void verify(Map<String, byte[]> stored) throws IOException {
-        for (int i = 0; i < HISTORY.size(); i++) {
+        verifyContent(load(HISTORY, stored));
+    }
+
+    /** Checks the stored entries and state against the history, and returns the stored image. */
+    static MetadataImage load(List<String> history, Map<String, byte[]> stored) throws IOException {
+        for (int i = 0; i < history.size(); i++) {
             MetaEntry entry =
                     EntryCodec.decode(ByteBuffer.wrap(stored.get(entryName(i))), i + 1, FeatureLevel.SUPPORTED);
             assertThat(entry.getBaseIndex()).isEqualTo(i);
-            assertThat(entry.getRecordsList()).containsExactly(TextFormat.parse(HISTORY.get(i), MetaRecord.class));
+            assertThat(entry.getRecordsList()).containsExactly(TextFormat.parse(history.get(i), MetaRecord.class));
         }
         MemoryState state = new MemoryState();
         try (StateBatch batch = state.newBatch()) {
@@ -108,11 +116,11 @@ public final class MetadataSamples {
                     batch.put(HexFormat.of().parseHex(name.substring("state.".length())), value);
                 }
             });
-            batch.commit(HISTORY.size(), 1);
+            batch.commit(history.size(), 1);
         }
         MetadataImage image = ImageStore.load(state, FeatureLevel.SUPPORTED);
-        assertThat(image).isEqualTo(replayed().image);
-        verifyContent(image);
+        assertThat(image).isEqualTo(replayed(history).image);
+        return image;
     }
 
     private static void verifyContent(MetadataImage image) {
@@ -140,9 +148,9 @@ public final class MetadataSamples {
                 .containsExactly(tuple("alice", true));
     }
 
-    private static World replayed() throws IOException {
+    private static World replayed(List<String> history) throws IOException {
         World world = new World(FeatureLevel.SUPPORTED);
-        for (String record : HISTORY) {
+        for (String record : history) {
             world.commit(List.of(TextFormat.parse(record, MetaRecord.class)));
         }
         return world;
