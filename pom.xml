@@ -35,11 +35,11 @@
     <!-- The versions of everything, in one place. -->
     <jmh.version>1.37</jmh.version>
     <jraft.version>1.4.1</jraft.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <aws-lightweight.version>0.1.24</aws-lightweight.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -53,7 +53,7 @@
     <uplot.version>1.6.30</uplot.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <jna.version>5.14.0</jna.version>
+    <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <junit.version>5.14.1</junit.version>
@@ -301,13 +301,6 @@
   </dependencyManagement>
 
   <build>
-    <extensions>
-      <extension>
-        <groupId>kr.motd.maven</groupId>
-        <artifactId>os-maven-plugin</artifactId>
-        <version>1.7.1</version>
-      </extension>
-    </extensions>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -380,16 +373,23 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId>
+          <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>0.6.1</version>
+          <version>3.10.3</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <sourceDirectories>
+              <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+            </sourceDirectories>
+            <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+            <!-- Removes the classes of deleted messages, and what a build of an earlier release left. -->
+            <cleanOutputDirectories>true</cleanOutputDirectories>
+            <incrementalCompilation>false</incrementalCompilation>
           </configuration>
           <executions>
             <execution>
               <goals>
-                <goal>compile</goal>
+                <goal>generate</goal>
               </goals>
             </execution>
           </executions>
@@ -655,7 +655,7 @@
       <id>prebuilt</id>
       <properties>
         <prebuilt>true</prebuilt>
-        <protoc.skip>true</protoc.skip>
+        <protobuf.skip>true</protobuf.skip>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>

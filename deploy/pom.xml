@@ -43,6 +43,14 @@
             </goals>
             <configuration>
               <target>
+                <!-- Jars of other versions would be on the class path too. -->
+                <pathconvert property="jar.names" refid="maven.runtime.classpath" pathsep=",">
+                  <flattenmapper />
+                </pathconvert>
+                <delete>
+                  <fileset dir="${project.build.directory}/lib" excludes="${jar.names}" erroronmissingdir="false" />
+                  <fileset dir="${project.build.directory}/suite" excludes="${jar.names}" erroronmissingdir="false" />
+                </delete>
                 <copy todir="${project.build.directory}/lib" flatten="true">
                   <restrict>
                     <path refid="maven.runtime.classpath" />
