@@ -162,7 +162,7 @@ public final class PartitionMachine {
         long leases = term == lastTerm ? lastLeases : 0;
         lastTerm = term;
         LoadedState over = loaded();
-        Pipeline pipeline = new Pipeline(term, leases, limits, over.state, settled::add);
+        Pipeline pipeline = new Pipeline(term, leases, limits, featureLevel, over.state, settled::add);
         leader = new PartitionLeader(
                 pipeline, over.state, over.queue, over.reader, over.checkpoints, settings, featureLevel);
         return leader;

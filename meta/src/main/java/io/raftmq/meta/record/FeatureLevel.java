@@ -4,11 +4,7 @@ package io.raftmq.meta.record;
  * The levels of what may be written to the logs. The cluster's level rises only when every registered node can replay
  * it, so during a rolling upgrade the new binaries write like the old ones.
  *
- * <ul>
- *   <li>1: the first
- *   <li>2: users
- *   <li>3: checks of replica integrity; waiting retries outside memory; the mark on a copied group
- * </ul>
+ * <p>{@code docs/compatibility.md} lists each level with its release.
  */
 public final class FeatureLevel {
     /** The level a cluster begins with. */
@@ -54,7 +50,7 @@ public final class FeatureLevel {
     public static final int LIVE_CHANGES = 3;
 
     /** The highest level this binary can replay. */
-    public static final int SUPPORTED = 3;
+    public static final int SUPPORTED = 4;
 
     private FeatureLevel() {}
 }

@@ -1,8 +1,11 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.proto.MetaEntry;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.RecordLevels;
 import io.raftmq.store.StateWriter;
 import java.util.List;
 
@@ -21,10 +24,23 @@ public final class Changes {
         replay = new Replay(draft, supported);
     }
 
-    /** What records that were decided and not yet committed would make of an image. */
+    /**
+     * What records that were decided and not yet committed would make of an image. The leader proposes nothing without it.
+     *
+     * @throws MetaException if the cluster's feature level does not allow one of them
+     */
     public static MetadataImage preview(MetadataImage image, List<MetaRecord> records) {
         Changes changes = new Changes(image, Integer.MAX_VALUE);
-        records.forEach(changes.replay::apply);
+        for (MetaRecord record : records) {
+            int needed = RecordLevels.of(record.getKindCase());
+            int level = changes.draft.cluster().featureLevel();
+            if (needed > level) {
+                throw new MetaException(
+                        ErrorCode.FEATURE_LEVEL,
+                        record.getKindCase() + " needs feature level " + needed + ", and the cluster is at " + level);
+            }
+            changes.replay.apply(record);
+        }
         return changes.image();
     }
 

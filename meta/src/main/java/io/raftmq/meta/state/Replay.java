@@ -146,7 +146,8 @@ final class Replay {
                 draft.users().put(user.name(), user);
             }
             case USER_DELETED -> draft.users().remove(record.getUserDeleted().getName());
-            case KIND_NOT_SET -> throw new UnreadableRecordException("a metadata record of an unknown kind");
+            default ->
+                throw new UnreadableRecordException("a metadata record of an unknown kind: " + record.getKindCase());
         }
     }
 

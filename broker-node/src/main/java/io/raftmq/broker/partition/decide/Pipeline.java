@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class Pipeline {
 
     private final long term;
     private final PartitionLimits limits;
+    private final IntSupplier featureLevel;
     private final PartitionState applied;
     private final Consumer<ProposedEntry> settled;
     private final Deque<ProposedEntry> closed = new ArrayDeque<>();
@@ -71,11 +73,13 @@ public final class Pipeline {
             long term,
             long leasesBefore,
             PartitionLimits limits,
+            IntSupplier featureLevel,
             PartitionState applied,
             Consumer<ProposedEntry> settled) {
         this.term = term;
         leasesLost = leasesBefore;
         this.limits = limits;
+        this.featureLevel = featureLevel;
         this.applied = applied;
         this.settled = settled;
         view = PartitionState.ahead(applied, limits);
@@ -366,7 +370,7 @@ public final class Pipeline {
         }
         ProposedEntry entry = open;
         if (entry == null) {
-            entry = new ProposedEntry(this, nextOrdinal, new EntryBuilder(nextOrdinal, timeMs, bytes));
+            entry = new ProposedEntry(this, nextOrdinal, new EntryBuilder(nextOrdinal, timeMs, bytes, featureLevel));
             open = entry;
             nextOrdinal++;
             view.head.entry(0, term, timeMs);

@@ -106,7 +106,7 @@ final class SpillDecider {
 
     /** Takes the next step of unpinning what resets and deletions have discarded. */
     void releaseDiscarded(long time) {
-        if (pipeline.view().spillRows.hasDiscarded()) {
+        if (pipeline.view().spillRows.hasDiscarded() && isAllowed()) {
             pipeline.append(new ReleaseDiscarded(PLACES_PER_RELEASE), time);
         }
     }

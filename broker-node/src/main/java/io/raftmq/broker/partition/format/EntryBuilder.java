@@ -2,7 +2,9 @@ package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.format.DedupeRecord.StoreKeyed;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
+import java.util.function.IntSupplier;
 
 /** An entry being filled; see {@link EntryFormat}. */
 public final class EntryBuilder {
@@ -12,9 +14,17 @@ public final class EntryBuilder {
     private final ByteSink entry;
     private final ByteSink body = new ByteSink(64);
     private final long groupTimeMs;
+    private final IntSupplier featureLevel;
     private int records;
 
+    /** For a cluster at the highest feature level. */
     public EntryBuilder(long ordinal, long groupTimeMs, int expectedBytes) {
+        this(ordinal, groupTimeMs, expectedBytes, () -> FeatureLevel.SUPPORTED);
+    }
+
+    /** Takes only the records that the cluster's {@code featureLevel} allows, since an older node could not replay the others. */
+    public EntryBuilder(long ordinal, long groupTimeMs, int expectedBytes, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.groupTimeMs = groupTimeMs;
         entry = new ByteSink(Math.max(FIRST_CAPACITY, EntryFormat.HEADER_SIZE + LARGEST_HEAD + expectedBytes));
         entry.u8(EntryFormat.VERSION).u8(0).u8(0).u8(0).i64(ordinal).i64(groupTimeMs);
@@ -57,6 +67,11 @@ public final class EntryBuilder {
     public void add(PartitionRecord record) {
         body.reset();
         int type = RecordCodec.write(record, body);
+        int needed = RecordType.featureLevel(type);
+        if (needed > FeatureLevel.FIRST && needed > featureLevel.getAsInt()) {
+            throw new IllegalStateException(record.getClass().getSimpleName() + " needs feature level " + needed
+                    + ", and the cluster is at " + featureLevel.getAsInt());
+        }
         entry.varint(body.size()).u8(type).raw(body);
         records++;
     }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.format;
 
+import io.raftmq.meta.record.FeatureLevel;
+
 /** The record types' numbers in an entry; never used again for something else. */
 public final class RecordType {
     static final int STORE_BATCH = 1;
@@ -51,4 +53,57 @@ public final class RecordType {
     static final int RELEASE_DISCARDED = 91;
 
     private RecordType() {}
+
+    /** The feature level from which a record of this type may be written. */
+    static int featureLevel(int type) {
+        return switch (type) {
+            case STORE_BATCH,
+                    OPEN_GROUP,
+                    START_SHARED,
+                    RAISE_SUBSCRIPTION,
+                    LEASE,
+                    ACK,
+                    CHANGE_VISIBILITY,
+                    COMMIT_OFFSET,
+                    DELETE_GROUP,
+                    TRIM,
+                    FORGET_PRODUCERS,
+                    SKIP_LEASES,
+                    RELEASE,
+                    FORGET_HELD,
+                    CARRY,
+                    DROP_BODIES,
+                    ADVANCE,
+                    EXPIRE,
+                    ACQUIRE,
+                    PUT_MEMBER,
+                    RESET_MEMBERS,
+                    FORGET_MEMBERS,
+                    PUT_GROUP,
+                    BEGIN_TRANSACTIONS,
+                    CHECK_TRANSACTIONS,
+                    END_TRANSACTIONS,
+                    FORGET_DECISIONS,
+                    BURY,
+                    KEEP,
+                    RESEND,
+                    DROP_LETTERS,
+                    FAIL,
+                    PUT_CLAIM,
+                    DROP_CLAIMS,
+                    STORE_KEYED,
+                    SKIP_KEYED,
+                    DROP_KEYS,
+                    NAME_MEMBER,
+                    REDELIVER -> FeatureLevel.FIRST;
+            case PACK_KEYS -> FeatureLevel.PACKED_KEYS;
+            case OWN_HELD -> FeatureLevel.OWNERS;
+            case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
+            case SPILL -> FeatureLevel.SPILLED_RETRIES;
+            case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
+            case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
+            case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;
+            default -> throw new IllegalArgumentException("record type " + type + " has no feature level");
+        };
+    }
 }

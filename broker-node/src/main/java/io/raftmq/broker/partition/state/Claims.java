@@ -100,6 +100,8 @@ public final class Claims {
                     changes.claimDropped(gone);
                 }
             }
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

@@ -36,6 +36,8 @@ final class DeadLetters {
             resend(r, at, changes);
         } else if (record instanceof Drop r) {
             drop(r, at, changes);
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

@@ -45,6 +45,8 @@ final class HeldReplay {
             for (BodyId body : r.bodies()) {
                 held.bodies().drop(body, state.head.logStart());
             }
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

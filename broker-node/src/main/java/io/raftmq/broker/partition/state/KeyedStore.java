@@ -33,6 +33,8 @@ final class KeyedStore {
             state.skipped(skip, at, changes);
         } else if (record instanceof DropKeys drop) {
             state.keyed.drop(drop, changes);
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

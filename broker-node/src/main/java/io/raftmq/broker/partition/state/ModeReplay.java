@@ -26,6 +26,8 @@ final class ModeReplay {
             state.members.reset(r.group(), r.offset(), changes);
         } else if (record instanceof ForgetMembers r) {
             r.members().forEach(member -> state.members.remove(r.group(), member, changes));
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

@@ -228,7 +228,15 @@ public final class PartitionState {
             claims.apply(r, changes);
         } else if (record instanceof DedupeRecord r) {
             new KeyedStore(this).apply(r, at, changes);
+        } else {
+            throw noReplayFor(record);
         }
+    }
+
+    /** Ignoring such a record would commit it without its effect. */
+    static IllegalStateException noReplayFor(PartitionRecord record) {
+        return new IllegalStateException(
+                "replay has no branch for " + record.getClass().getName());
     }
 
     private void store(StoreBatch record, At at, Changes changes) {

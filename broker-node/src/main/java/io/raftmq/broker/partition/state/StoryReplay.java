@@ -27,6 +27,8 @@ final class StoryReplay {
             changes.memberNamed(state.memberNames.add(r.name()), r.name());
         } else if (record instanceof Redeliver r) {
             redeliver(r, at, changes);
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 

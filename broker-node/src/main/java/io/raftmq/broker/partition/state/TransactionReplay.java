@@ -25,6 +25,8 @@ final class TransactionReplay {
         } else if (record instanceof ForgetDecisions r) {
             state.transactions.forget(r.belowId());
             changes.decisionsForgotten(r.belowId());
+        } else {
+            throw PartitionState.noReplayFor(record);
         }
     }
 
