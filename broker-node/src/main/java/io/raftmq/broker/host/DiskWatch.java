@@ -1,6 +1,7 @@
 package io.raftmq.broker.host;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.client.wire.DiskRoom;
 import io.raftmq.store.StoreStats;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,11 +29,15 @@ public final class DiskWatch {
     /** Five minutes. A disk at its bound needs relief every few seconds, which is one story and not many. */
     private static final int LOOKS_UNTIL_RELIEVED = 600;
 
+    /** The log allocates up to two extents ahead of what is written. */
+    private static final long MAX_PREALLOCATION = 64 << 20;
+
     private final DiskSpace space;
     private final BrokerConfig.Storage settings;
     private final Supplier<StoreStats> store;
     private final LongSupplier inFlightBytes;
     private final AtomicLong room = new AtomicLong();
+    private final AtomicLong copyRoom = new AtomicLong();
     private volatile int trimPercent;
     private volatile int refusePercent;
     private volatile int usedPercent;
@@ -80,6 +85,10 @@ public final class DiskWatch {
             long excess = Math.max(
                     excess(diskUsed, diskTotal), settings.maxBytes() < 0 ? 0 : excess(stats.logBytes(), logTotal));
             bytesToFree = Math.max(0, excess - reclaimable(stats));
+            long headroom = Math.min(
+                    DiskRoom.below(trimPercent, diskUsed, diskTotal),
+                    DiskRoom.below(trimPercent, stats.logBytes(), logTotal));
+            copyRoom.set(Math.max(0, headroom - Math.min(MAX_PREALLOCATION, settings.segmentBytes())));
             tellOfRelief();
             room.set((stats.logBytesLeft() - inFlightBytes.getAsLong()) / LEADERS);
             outOfRoom = room.get() <= OVERHEAD;
@@ -131,6 +140,16 @@ public final class DiskWatch {
             return false;
         }
         return true;
+    }
+
+    /** Bytes that copies may still write before this node would delete messages early or refuse sends. */
+    public long roomBytes() {
+        return copyRoom.get();
+    }
+
+    /** Takes bytes that a copy is about to write out of {@link #roomBytes}; false if they do not fit. */
+    public boolean admitsCopy(long bytes) {
+        return copyRoom.getAndUpdate(left -> left > bytes ? left - bytes : left) > bytes;
     }
 
     /** Bytes of messages to let go of before their time; 0 = none. */

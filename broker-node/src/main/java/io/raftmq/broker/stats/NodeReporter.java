@@ -3,6 +3,7 @@ package io.raftmq.broker.stats;
 import io.raftmq.broker.metrics.Elections;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.proto.ConnectionCount;
+import io.raftmq.client.wire.proto.DiskState;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
@@ -95,6 +96,7 @@ final class NodeReporter {
         File directory = node.config().dataDir().toFile();
         report.setDiskUsedPercent(node.disk().usedPercent())
                 .setDiskFull(node.disk().refusesSends())
+                .setDisk(DiskState.newBuilder().setRoomBytes(node.disk().roomBytes()))
                 .setDiskTotalBytes(directory.getTotalSpace())
                 .setDiskFreeBytes(directory.getUsableSpace())
                 .setDiskStalledMs(node.store().diskStalledMillis())

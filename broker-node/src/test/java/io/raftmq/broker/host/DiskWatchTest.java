@@ -164,6 +164,20 @@ class DiskWatchTest {
         assertThat(disk.admits(1)).isTrue();
     }
 
+    @Test
+    void copiesStopShortOfTheTrimThresholdByWhatTheLogPreallocates() {
+        diskUsed = 84 * GIB;
+        DiskWatch disk = watch(-1);
+        assertThat(disk.roomBytes()).isEqualTo(960 * MIB);
+        assertThat(disk.admitsCopy(900 * MIB)).isTrue();
+        assertThat(disk.admitsCopy(61 * MIB)).isFalse();
+        assertThat(disk.roomBytes()).isEqualTo(60 * MIB);
+
+        diskUsed = 86 * GIB;
+        disk.look();
+        assertThat(disk.admitsCopy(0)).isFalse();
+    }
+
     private DiskWatch watch(long maxBytes) {
         DiskWatch disk = new DiskWatch(
                 new DiskWatch.DiskSpace() {

@@ -39,9 +39,11 @@ import io.raftmq.client.consumer.OffsetCalls;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.DiskRoom;
 import io.raftmq.client.wire.proto.AlterQuotaResponse;
 import io.raftmq.client.wire.proto.ListQuotasRequest;
 import io.raftmq.client.wire.proto.ListQuotasResponse;
+import io.raftmq.client.wire.proto.NodeReport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -49,6 +51,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -103,6 +106,18 @@ public final class ClusterAdmin implements Admin {
     /** For the command line; not part of the public API. */
     public BackupCalls backups() {
         return backups;
+    }
+
+    /** Each node's {@link DiskRoom} in bytes, without nodes that do not report. For the command line; not part of the public API. */
+    public Map<Integer, Long> diskRoom() {
+        Map<Integer, Long> room = new TreeMap<>();
+        surveys.get().facts().forEach((node, facts) -> {
+            NodeReport report = facts.report();
+            if (report != null) {
+                room.put(node, DiskRoom.of(report));
+            }
+        });
+        return room;
     }
 
     @Override
