@@ -76,6 +76,7 @@
                 <ant antfile="${project.basedir}/archive/build.xml" dir="${project.basedir}" inheritAll="false">
                   <property name="version" value="${project.version}" />
                   <property name="prebuilt" value="${prebuilt}" />
+                  <property name="repository" value="${settings.localRepository}" />
                   <property name="jars" refid="maven.runtime.classpath" />
                 </ant>
               </target>

@@ -45,6 +45,7 @@
       <arg file="${stage}" />
       <arg value="${version}" />
       <arg value="${jars}" />
+      <arg file="${repository}" />
     </exec>
 
     <tar destfile="${archive}" compression="gzip" longfile="posix">

@@ -3,6 +3,8 @@ package io.raftmq.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.chaos.cluster.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,6 +60,30 @@ class ArchiveIT {
         assertThat(nativeCode(""))
                 .noneMatch(
                         Pattern.compile("musl|riscv|s390|ppc|bsd|quic|\\.dll").asPredicate());
+    }
+
+    @Test
+    void theSbomDescribesExactlyTheJarsOfTheArchive() throws Exception {
+        JsonNode components = new ObjectMapper()
+                .readTree(home.resolve("sbom.cdx.json").toFile())
+                .path("components");
+        List<String> shipped = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
+            for (Path jar : files.filter(Files::isRegularFile).toList()) {
+                shipped.add(jar.getFileName() + " "
+                        + HexFormat.of()
+                                .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))));
+            }
+        }
+        assertThat(components
+                        .valueStream()
+                        .map(jar -> jar.path("bom-ref").asText() + " "
+                                + jar.at("/hashes/0/content").asText()))
+                .containsExactlyInAnyOrderElementsOf(shipped);
+        assertThat(components.findValuesAsText("purl"))
+                .doesNotHaveDuplicates()
+                .anyMatch(purl -> purl.startsWith("pkg:maven/io.netty/netty-all@"))
+                .noneMatch(purl -> purl.contains("mqtt"));
     }
 
     @Test
