@@ -15,10 +15,13 @@ import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
@@ -293,6 +296,21 @@ class ConsoleTest {
                 .contains("notice bad");
         act("group-delete", "group", "copy", "confirm", "copy");
         assertThat(admin.listGroups()).doesNotContain("copy", "past");
+    }
+
+    @Test
+    void aGroupThatHasOnlyOffsetsIsDeleted() throws Exception {
+        admin.createTopic("pulled", 1, TopicSettings.defaults());
+        producer.send(Message.builder("pulled").body("read").build());
+        TopicPartition partition = new TopicPartition("pulled", 0);
+        try (PullConsumer consumer = client.pullConsumer(
+                PullConsumerOptions.builder().group("puller").build())) {
+            consumer.assign(List.of(partition));
+            consumer.commit(Map.of(partition, 1L));
+            assertThat(consumer.committed(partition)).hasValue(1);
+            act("group-delete", "group", "puller", "confirm", "puller");
+            assertThat(consumer.committed(partition)).isEmpty();
+        }
     }
 
     @Test

@@ -78,6 +78,10 @@ final class AuditedApis {
 
     private AuditedApis() {}
 
+    static boolean includes(ApiKey api) {
+        return HEADERS.containsKey(api);
+    }
+
     /** The call's header if it asks for an administrative change, else null. */
     static @Nullable Message change(ApiKey api, Call call, MetadataImage image) {
         Parser<? extends Message> parser = HEADERS.get(api);
