@@ -62,6 +62,7 @@
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -45,8 +45,10 @@
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
                 <root>${project.basedir}/../client-5/src/test/java</root>
+                <root>${project.basedir}/../../src/test/java</root>
               </compileSourceRoots>
               <testIncludes>
+                <testInclude>io/raftmq/chaos/release/ReleaseBuild.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/Broker.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/ChaosRun.java</testInclude>

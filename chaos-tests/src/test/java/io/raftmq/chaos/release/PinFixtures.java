@@ -52,6 +52,7 @@ final class PinFixtures {
         }
         Files.copy(archive, release.cluster());
         release.writeHandles(handles);
+        Files.write(release.names(), OfferedNames.of(scratch.resolve("names")));
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(release.backup()))) {
             Archive.add(scratch.resolve("backup"), zip);
         }

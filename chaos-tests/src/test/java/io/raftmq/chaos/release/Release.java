@@ -49,6 +49,11 @@ record Release(String name) {
         return directory().resolve("cluster.zip");
     }
 
+    /** Its {@link OfferedNames}, one a line. */
+    Path names() {
+        return directory().resolve("names.txt");
+    }
+
     /** Those that have a {@link #backup}. */
     static List<Release> withBackup() throws IOException {
         return released().stream()

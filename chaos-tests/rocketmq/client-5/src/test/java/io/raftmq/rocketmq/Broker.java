@@ -34,12 +34,15 @@ public final class Broker implements AutoCloseable {
     /** What the commands need to reach a cluster with access control or TLS. */
     private final Map<String, String> environment = new HashMap<>();
 
+    private volatile Path scripts = DEPLOY;
+
     private Broker() {
         dir = null;
         status = "\"namesrv\":\"" + EXTERNAL + "\"";
     }
 
-    private Broker(String name, int nodes, String... settings) {
+    private Broker(Path scripts, String name, int nodes, String... settings) {
+        this.scripts = scripts;
         dir = WORK.resolve(name);
         if (Files.exists(dir.resolve("cluster.conf"))) {
             cluster("wipe");
@@ -68,14 +71,24 @@ public final class Broker implements AutoCloseable {
 
     public static synchronized Broker shared() {
         if (shared == null) {
-            shared = isRaftMq() ? new Broker("shared", Integer.getInteger("rocketmq.nodes", 3)) : new Broker();
+            shared = isRaftMq() ? start("shared", Integer.getInteger("rocketmq.nodes", 3)) : new Broker();
         }
         return shared;
     }
 
     /** A RaftMQ cluster for one test class, with settings as KEY=VALUE. */
     public static Broker start(String name, int nodes, String... settings) {
-        return new Broker(name, nodes, settings);
+        return new Broker(DEPLOY, name, nodes, settings);
+    }
+
+    /** The same, with the scripts and jars in a release's deploy directory. */
+    public static Broker startRelease(Path deploy, String name, int nodes, String... settings) {
+        return new Broker(deploy, name, nodes, settings);
+    }
+
+    /** Nodes that start from now on run today's jars. */
+    public void useCurrentBuild() {
+        scripts = DEPLOY;
     }
 
     /** False against a real RocketMQ, where tests of intended differences expect its behaviour or are skipped. */
@@ -135,7 +148,7 @@ public final class Broker implements AutoCloseable {
     }
 
     private String run(String script, List<String> first, List<String> second) {
-        List<String> command = new ArrayList<>(List.of(DEPLOY.resolve(script).toString()));
+        List<String> command = new ArrayList<>(List.of(scripts.resolve(script).toString()));
         command.addAll(first);
         command.addAll(second);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

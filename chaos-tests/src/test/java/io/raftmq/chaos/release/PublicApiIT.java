@@ -1,0 +1,68 @@
+package io.raftmq.chaos.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.filter.ClassFilter;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A program that was written against the last release still compiles and links, with the same Maven coordinates. */
+final class PublicApiIT {
+    @ParameterizedTest
+    @CsvSource({
+        "client, io.raftmq.client.[^.]+",
+        "client/shaded, io.raftmq.client.[^.]+",
+        "client/spring-boot-starter, io.raftmq.spring.[^.]+",
+        "raft-store, io.raftmq.store.[^.]+",
+        "broker-node, io.raftmq.broker.(BrokerNode|config.BrokerConfig)([$].*)?",
+        "broker-node/embedded, io.raftmq.embedded.[^.]+"
+    })
+    void thePublicClassesAreCompatible(String module, String classNames) throws Exception {
+        Artifact released = Artifact.of(ReleaseBuild.root().resolve(module));
+        Artifact current = Artifact.of(ReleaseBuild.CURRENT.resolve(module));
+        assertThat(current.coordinates()).isEqualTo(released.coordinates());
+
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
+        options.getFilters().getIncludes().add((ClassFilter)
+                type -> type.getName().matches(classNames));
+        List<JApiClass> classes = new JarArchiveComparator(options).compare(released.jar(), current.jar());
+        assertThat(classes).isNotEmpty();
+
+        List<JApiClass> broken = new ArrayList<>(classes);
+        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        assertThat(broken).withFailMessage(() -> report(broken)).isEmpty();
+    }
+
+    private static String report(List<JApiClass> classes) {
+        Options options = Options.newDefault();
+        options.setOutputOnlyModifications(true);
+        return new StdoutOutputGenerator(options, new ArrayList<>(classes)).generate();
+    }
+
+    private record Artifact(String coordinates, JApiCmpArchive jar) {
+        static Artifact of(Path module) throws IOException {
+            Properties pom = new Properties();
+            try (InputStream in = Files.newInputStream(module.resolve("target/maven-archiver/pom.properties"))) {
+                pom.load(in);
+            }
+            String name = pom.getProperty("artifactId");
+            String version = pom.getProperty("version");
+            Path jar = module.resolve("target/" + name + "-" + version + ".jar");
+            return new Artifact(pom.getProperty("groupId") + ":" + name, new JApiCmpArchive(jar.toFile(), version));
+        }
+    }
+}
