@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The state check on whole nodes: healthy replicas match, and one whose state was changed is found and rebuilt. */
 @Tag("cluster")
-@Tag("even-seeds")
 class DivergedStateTest {
     private static final String CHECKS = "raftmq_state_checks_total";
     private static final String MISMATCHES = "raftmq_state_mismatches_total";

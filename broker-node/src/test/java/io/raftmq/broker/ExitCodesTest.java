@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How a broker process ends that cannot start: its exit code, and what it tells its operator. */
 @Tag("cluster")
-@Tag("even-seeds")
 class ExitCodesTest {
     private static final int PATIENCE_SECONDS = 60;
 

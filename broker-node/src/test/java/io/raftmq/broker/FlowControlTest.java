@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Quotas from the command to the bucket on three nodes, one of which goes. */
 @Tag("cluster")
-@Tag("odd-seeds")
 class FlowControlTest {
     @TempDir
     Path dir;

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log at its bound: sends are refused for a while, everything else goes on, and nothing stops for good. */
 @Tag("cluster")
-@Tag("odd-seeds")
 class FullDiskTest {
     private static final int MIB = 1 << 20;
     private static final int REFUSALS = 50;

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move between whole nodes while they are used. */
 @Tag("cluster")
-@Tag("even-seeds")
 class MovesTest {
     @TempDir
     Path dir;

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes and the command line tool need no more of Java than docs/operations/platforms.md names. */
 @Tag("cluster")
 @Timeout(300)
-@Tag("odd-seeds")
 class PlainJreTest {
     private static final String MODULES = "java.se,jdk.management,jdk.unsupported";
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Retention and damage where replicas must agree. */
 @Tag("cluster")
-@Tag("odd-seeds")
 class ThreeNodesLimitsTest {
     private static final int MIB = 1 << 20;
 

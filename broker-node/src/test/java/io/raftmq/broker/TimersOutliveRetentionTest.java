@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
-@Tag("even-seeds")
 class TimersOutliveRetentionTest {
     private static final int MIB = 1 << 20;
     private static final int TIMERS = 50;

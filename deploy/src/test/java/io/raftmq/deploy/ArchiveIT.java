@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,7 +155,6 @@ class ArchiveIT {
     }
 
     @Test
-    @Tag("odd-seeds")
     void theQuickstartRunsACluster() throws Exception {
         Path file = Files.writeString(work.resolve("my lines.txt"), "a line\n".repeat(40));
         assertThat(run(script("quickstart"), "--file", file.toString()))

@@ -25,13 +25,11 @@ class HostApplicationIT {
     Path directory;
 
     @Test
-    @Tag("even-seeds")
     void embeddedFirstOnTheClassPath() throws Exception {
         runsUndisturbed(classPath());
     }
 
     @Test
-    @Tag("odd-seeds")
     void embeddedLastOnTheClassPath() throws Exception {
         List<String> classPath = classPath();
         Collections.reverse(classPath);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's journeys through the console of three node processes, in one browser, which must log nothing. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("even-seeds")
 class ConsoleBrowserIT {
     private static final String KEY = "the-cluster-key-of-the-browser-tests";
     private static final String PASSWORD = "correct horse";

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bench/compare} with a script in the place of Java. */
 @Tag("cluster")
-@Tag("even-seeds")
 class CompareScriptTest {
     /**
      * A load generator with a server of its own, as the pipe has. It takes a while to end, and leaves files that say

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The two workloads of the benchmark suite {@code gateway}, against topics in memory. */
 @Tag("cluster")
-@Tag("odd-seeds")
 class GatewayWorkloadsTest {
     @TempDir
     static Path classes;

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The measurements of {@code raftmq bench} that need a broker which really holds, claims and delivers again. */
 @Tag("cluster")
-@Tag("odd-seeds")
 class BenchTest {
     @Test
     void eachMeasuresWhatItSays(@TempDir Path dir) throws Exception {

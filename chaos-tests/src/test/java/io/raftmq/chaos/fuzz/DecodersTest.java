@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * N inputs for each, {@code -Dfuzz.seed=S} others; {@code mvn -Pfuzz} lets Jazzer look for them by coverage.
  */
 @Tag("cluster")
-@Tag("odd-seeds")
 final class DecodersTest {
     private static final long SEED = Long.getLong("fuzz.seed", 1);
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/operations/kubernetes.md against a real API server, with local processes in place of containers. */
 @Tag("cluster")
-@Tag("even-seeds")
 class HelmChartIT {
     private static final Pattern EXEC = Pattern.compile("kubectl exec raftmq-(\\d) -- (.*)");
     private static final String UPGRADE = "helm upgrade raftmq deploy/helm/raftmq --reuse-values ";

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A run takes a {@link Sample}; {@code -Dplanted.all=true} takes all.
  */
 @Tag("cluster")
-@Tag("odd-seeds")
 final class PlantedBugsTest {
     private static final Sample SAMPLE = Sample.configured();
 

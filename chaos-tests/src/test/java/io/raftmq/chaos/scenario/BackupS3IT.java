@@ -21,13 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The backup runbook against a real S3 server, SeaweedFS, on loopback. */
-@Tag("odd-seeds")
 class BackupS3IT {
     private static final Path WEED =
             Path.of(System.getenv().getOrDefault("RAFTMQ_SEAWEEDFS", "/tmp/raftmq-seaweedfs"), "bin/weed");

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.chaos.cluster.ProcessCluster;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All nodes die at once under load; {@code deploy/kill-all} does the same for longer. */
-@Tag("odd-seeds")
 class KillAllIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

@@ -23,13 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three nodes are lost while the third lags. The runbook's commands bring the cluster back. */
-@Tag("even-seeds")
 class LostMajorityIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;

@@ -18,13 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node loses its disk while traffic runs: it comes back empty, catches up, and in the end leads and serves everything. */
-@Tag("even-seeds")
 class WipedNodeIT {
     private static final String TOPIC = "wiped";
     private static final int PARTITIONS = 3;

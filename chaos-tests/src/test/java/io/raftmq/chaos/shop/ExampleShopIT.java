@@ -8,14 +8,12 @@ import io.raftmq.chaos.shop.audit.Audit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short day in the shop; {@code deploy/example-shop} has a longer one. */
-@Tag("even-seeds")
 class ExampleShopIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

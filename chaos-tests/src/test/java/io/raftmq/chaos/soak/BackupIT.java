@@ -22,13 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The backup runbook: leaders are killed during a backup under load, and the backup is restored to a smaller cluster. */
-@Tag("odd-seeds")
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String TIMEOUT = "--timeout=120s";

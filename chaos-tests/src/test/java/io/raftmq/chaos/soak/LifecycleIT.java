@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumers and topics come and go on three nodes, which are killed in turn with the leaders that they hold. */
-@Tag("even-seeds")
 class LifecycleIT {
     private static final SharedSchedule KILLS = new SharedSchedule(
             "lifecycle",

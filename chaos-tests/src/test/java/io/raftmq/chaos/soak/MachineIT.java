@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -45,14 +44,12 @@ class MachineIT {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
-    @Tag("even-seeds")
     void whatWasAcknowledgedOutlivesThePowerOfAllNodes() throws IOException {
         POWER_CUTS.holds(directory);
     }
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
-    @Tag("odd-seeds")
     void aDiskThatIsFullBrokenStalledOrSlowLosesNothing() throws IOException {
         DISKS.holds(directory);
     }

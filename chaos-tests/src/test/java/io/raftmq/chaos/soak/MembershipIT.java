@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that move among four nodes, leaders that change hands, and nodes that are killed and cut off in between. */
-@Tag("even-seeds")
 class MembershipIT {
     private static final SharedSchedule MOVES = new SharedSchedule(
             "membership",

@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large replicas that move, lag, rot and lose their disks while leaders are killed. Without root no disk hangs. */
-@Tag("odd-seeds")
 class ReplicationIT {
     /** The faults of one strike of each kind. */
     private static final int ONE_TURN = 37;

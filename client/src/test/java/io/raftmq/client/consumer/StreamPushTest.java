@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Timeout;
 /** Push consumers that read by offset, as members of broadcast groups; who owns what is the broker's tests' to show. */
 @Timeout(60)
 @Tag("cluster")
-@Tag("odd-seeds")
 class StreamPushTest {
     private final FakeCluster cluster = new FakeCluster(2);
     private final RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());

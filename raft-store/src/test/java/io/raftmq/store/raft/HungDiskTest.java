@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
-@Tag("even-seeds")
 class HungDiskTest {
     private static final GroupId ID = new GroupId(1, 0);
 

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that lag, miss a membership change, return empty or diverge: the group stays safe, and a live majority commits. */
 @Tag("cluster")
-@Tag("odd-seeds")
 @SuppressWarnings("NullAway.Init")
 class LaggingReplicaTest {
     private static final GroupId GROUP = new GroupId(1, 0);

@@ -19,7 +19,6 @@ class ManyGroupsTest {
     Path directory;
 
     @Test
-    @Tag("odd-seeds")
     void sixtyFourGroupsOnThreeNodesEachElectAndCommit() {
         try (Cluster cluster = new Cluster(directory, 3)) {
             List<GroupId> groups = new ArrayList<>();

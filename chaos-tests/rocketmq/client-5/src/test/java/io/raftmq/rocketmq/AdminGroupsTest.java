@@ -27,7 +27,6 @@ import org.apache.rocketmq.tools.command.offset.SkipAccumulationSubCommand;
 import org.apache.rocketmq.tools.command.stats.StatsAllSubCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -164,7 +163,6 @@ class AdminGroupsTest {
     }
 
     @Test
-    @Tag("slow") // the client pauses for 10 s
     void aBroadcastingConsumerIsToldOfAReset() throws Exception {
         assumeTrue(Broker.isRaftMq(), "RocketMQ 5 resets only the offsets that it stores");
         f.send("m", 2);

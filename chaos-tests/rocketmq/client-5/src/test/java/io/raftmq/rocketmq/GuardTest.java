@@ -26,12 +26,10 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** RocketMQ's clients against a node that requires signatures and TLS. RaftMQ only: users and grants are its own. */
-@Tag("slow")
 class GuardTest {
     private static final String SECRET = "geheim-schlüssel";
     private static Broker broker;

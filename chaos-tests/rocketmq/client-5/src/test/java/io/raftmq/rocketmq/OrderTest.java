@@ -17,7 +17,6 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.MessageQueueSelector;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -113,7 +112,6 @@ class OrderTest {
 
     /** The lock of a client that never renews it, as after its death, lasts a minute. */
     @Test
-    @Tag("slow")
     @SuppressWarnings("deprecation")
     void theLockOfADeadOwnerExpires() throws Exception {
         TestTopic topic = TestTopic.create(clients, 1);

@@ -41,7 +41,6 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -247,7 +246,6 @@ class SendTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutAutoCreationASendNeedsItsTopic() throws Exception {
         assumeTrue(Broker.isRaftMq(), "the external RocketMQ creates topics");
         try (Broker broker = Broker.start("no-auto-create", 1, "topic.auto-create=false");

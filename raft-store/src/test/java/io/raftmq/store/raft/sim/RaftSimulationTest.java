@@ -32,7 +32,6 @@ final class RaftSimulationTest {
     /** Every wait in a history is bounded, and a long run must not be cut short. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    @Tag("even-seeds")
     void randomHistories() {
         Coverage coverage = new Coverage();
         List<AssertionError> failures = new ArrayList<>();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs {@code deploy/chaos} with its {@code rocketmq} workload, and gives it {@link ChaosClients} on this module's class path. */
 @Tag("faults")
-@Tag("even-seeds")
 @Isolated
 class RocketMqChaosTest {
     private static final List<String> KINDS = List.of("kill", "pause-leader", "isolate", "vanish");

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs {@code deploy/chaos} with its {@code grpc} workload and {@link GrpcChaosClients}. */
 @Tag("faults")
-@Tag("odd-seeds")
 @Isolated
 class GrpcChaosTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,7 +84,6 @@ class NodeJsClientTest {
     }
 
     @Test
-    @Tag("even-seeds")
     void tlsAndSignaturesWork() throws Exception {
         String secret = "the-secret-of-the-shop";
         try (Broker broker = GuardedBroker.start("grpc-guard", directory)) {
