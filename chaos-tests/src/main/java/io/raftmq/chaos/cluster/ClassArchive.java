@@ -37,10 +37,10 @@ public final class ClassArchive {
                         .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** What a broker's command line needs to use the archive; nothing as long as there is none. */
+    /** What a broker's command line needs to use the archive; nothing before it is made or after it is deleted. */
     static List<String> flags() {
         Path archive = made;
-        return archive == null ? List.of() : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
+        return archive == null || !Files.isReadable(archive) ? List.of() : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
     }
 
     /**
@@ -49,7 +49,7 @@ public final class ClassArchive {
      * @param directory where it and the node go
      */
     public static synchronized void make(Path directory) {
-        if (made != null) {
+        if (!flags().isEmpty()) {
             return;
         }
         ClusterLayout layout = new ClusterLayout(directory, 1, FreePorts.base(), Map.of());
