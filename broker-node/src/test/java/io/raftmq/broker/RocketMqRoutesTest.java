@@ -1,6 +1,7 @@
 package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,9 +10,11 @@ import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.route.RouteHandler;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The routes that nodes give RocketMQ clients. */
 @Tag("cluster")
 class RocketMqRoutesTest {
+    private static final int MAX_OFFSET = 30;
+    private static final int SEND = 310;
     private static final Map<String, String> GATEWAY =
             Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0");
 
@@ -81,6 +88,47 @@ class RocketMqRoutesTest {
         JsonNode shared = route(3, "orders");
         assertThat(queues(shared)).containsExactly("raftmq perm=6 read=2 write=2");
         assertThat(addresses(shared, 0)).isEqualTo(Map.of("0", "127.0.0.1:7"));
+    }
+
+    @Test
+    void aDrainingNodeLeavesTheRoutesAndServesItsClientsUntilTheyDisconnect() throws Exception {
+        cluster = new TestCluster(dir, 3, node -> withDrainTime(node == 3 ? "10m" : "0s"));
+        long uid = cluster.createTopic("orders", 1);
+        RemotingRequests requests = new RemotingRequests("orders", "billing", "host@one", uid);
+        String draining = broker(3);
+        awaitRoute(route -> addresses(route, 0).containsValue(draining));
+
+        CompletableFuture<Void> stopped;
+        try (RemotingProbe client = new RemotingProbe(draining, null)) {
+            Nodes.await("the topic has a leader", () -> client.ask(requests.of(MAX_OFFSET)).code() == 0);
+            stopped = CompletableFuture.runAsync(() -> cluster.stop(3));
+            awaitRoute(route -> !addresses(route, 0).containsValue(draining));
+
+            Command sent = client.ask(requests.of(SEND));
+            assertThat(sent.code()).as(sent.remark()).isZero();
+            assertThat(stopped).isNotDone();
+        }
+        stopped.get(1, TimeUnit.MINUTES);
+        assertThat(cluster.fetchAll(uid)).hasSize(1);
+    }
+
+    @Test
+    void aClientThatStaysIsDisconnectedAfterTheDrainTime() throws Exception {
+        cluster = new TestCluster(dir, 1, withDrainTime("200ms"));
+        Command request = Command.request(RouteHandler.CODE, Map.of("topic", "TBW102"));
+        try (RemotingProbe client = new RemotingProbe(broker(1), null)) {
+            assertThat(client.ask(request).code()).isZero();
+
+            CompletableFuture.runAsync(() -> cluster.stop(1)).get(1, TimeUnit.MINUTES);
+
+            assertThatThrownBy(() -> client.ask(request)).isInstanceOfAny(EOFException.class, SocketException.class);
+        }
+    }
+
+    private static Map<String, String> withDrainTime(String time) {
+        Map<String, String> settings = new TreeMap<>(GATEWAY);
+        settings.put("rocketmq.drain-time", time);
+        return settings;
     }
 
     private String broker(int node) {
