@@ -68,7 +68,7 @@ class FetchTest {
 
     @Test
     void pipelinedSendsOfAllSizesComeBackInTheirOrder() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         long uid = node.createTopic("mixed");
         byte[] request = ProduceRequest.newBuilder().setTopicUid(uid).build().toByteArray();

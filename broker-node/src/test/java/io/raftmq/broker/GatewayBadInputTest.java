@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Bad requests and bad clients on the RocketMQ ports. {@code -Dfuzz.seed} and {@code -Dfuzz.requests} try other mutations. */
+/** Bad requests and bad clients on the RocketMQ ports. {@code -Dchaos.seed} and {@code -Dfuzz.requests} try other mutations. */
 @Tag("cluster")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewayBadInputTest {
@@ -139,7 +139,7 @@ class GatewayBadInputTest {
 
     @Test
     void everyMutatedRequestGetsAProperResponse() throws Exception {
-        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        Random random = new Random(Long.getLong("chaos.seed", 1));
         Set<String> bad = new TreeSet<>();
         for (int code : gateway.codes()) {
             // A topic and a group for each request that deletes them.

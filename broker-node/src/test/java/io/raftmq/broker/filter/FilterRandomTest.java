@@ -16,7 +16,7 @@ class FilterRandomTest {
 
     @Test
     void everyConditionIsTrueWhenTheSimpleEvaluatorSaysSo() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("FilterRandomTest seed " + seed);
         Random random = new Random(seed);
         int passed = 0;
@@ -46,7 +46,7 @@ class FilterRandomTest {
     @Test
     @Timeout(60)
     void anyTextIsCompiledOrRefusedWithAPlaceInIt() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("FilterRandomTest seed " + seed);
         Random random = new Random(seed);
         Properties none = new MapProperties(new HashMap<>());

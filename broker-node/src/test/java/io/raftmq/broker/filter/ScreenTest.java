@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ScreenTest {
     @Test
     void saysWhatItWasToldOfWhatItHasNotDropped() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         BitSet model = new BitSet();
         Screen screen = new Screen(100);

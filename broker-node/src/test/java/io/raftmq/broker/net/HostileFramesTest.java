@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HostileFramesTest {
@@ -73,7 +75,7 @@ class HostileFramesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void survivesRandomBytes(long seed) throws Exception {
         System.out.println("seed " + seed);
         start(settings(1_000, 1_000, Duration.ofMinutes(1), 16), HostileFramesTest::pong);
@@ -265,5 +267,10 @@ class HostileFramesTest {
             assertThat(System.nanoTime()).as("not within 30 s").isLessThan(deadline);
             Thread.onSpinWait();
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 8);
     }
 }

@@ -37,7 +37,7 @@ class ClaimModelTest {
 
     @Test
     void oneHolderAndNothingDoneTwice() {
-        run(System.nanoTime());
+        run(Long.getLong("chaos.seed", 1));
     }
 
     void run(long seed) {

@@ -82,8 +82,8 @@ class DeadLetterModelTest {
     }
 
     @Test
-    void nothingVanishesUnderASeedNeverTriedBefore() {
-        run(ThreadLocalRandom.current().nextLong());
+    void nothingVanishesWithTheRunsSeed() {
+        run(Long.getLong("chaos.seed", 0));
     }
 
     void run(long seed) {

@@ -23,8 +23,8 @@ class LaneModelTest {
     }
 
     @Test
-    void holdUnderFaultsNeverTriedBefore() {
-        run(ThreadLocalRandom.current().nextLong());
+    void holdUnderFaultsWithTheRunsSeed() {
+        run(Long.getLong("chaos.seed", 0));
     }
 
     static void run(long seed) {

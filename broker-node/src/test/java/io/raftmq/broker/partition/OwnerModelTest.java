@@ -20,8 +20,8 @@ class OwnerModelTest {
     }
 
     @Test
-    void holdsUnderFaultsNeverTriedBefore() {
-        run(ThreadLocalRandom.current().nextLong());
+    void holdsUnderFaultsWithTheRunsSeed() {
+        run(Long.getLong("chaos.seed", 0));
     }
 
     static void run(long seed) {

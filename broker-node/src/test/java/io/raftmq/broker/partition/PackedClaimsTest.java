@@ -184,7 +184,7 @@ class PackedClaimsTest {
 
     @Test
     void anUpgradedPartitionAnswersAsOneThatNeverPacks() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         Replica plain = new Replica(FeatureLevel.PACKED_CLAIMS - 1, 60);
         Replica upgraded = new Replica(FeatureLevel.PACKED_CLAIMS - 1, 60);

@@ -23,8 +23,8 @@ class PartitionModelTest {
     }
 
     @Test
-    void holdsUnderFaultsNeverTriedBefore() {
-        run(ThreadLocalRandom.current().nextLong());
+    void holdsUnderFaultsWithTheRunsSeed() {
+        run(Long.getLong("chaos.seed", 0));
     }
 
     static void run(long seed) {

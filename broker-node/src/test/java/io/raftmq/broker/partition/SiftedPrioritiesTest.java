@@ -105,7 +105,7 @@ class SiftedPrioritiesTest {
 
     @Test
     void randomHistoriesDeliverWhatPassesOnceAndTheHighestThatIsKnownFirst() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         for (int round = 0; round < 15; round++) {
             new SiftedPrioritiesTest().run(seed + round);
         }

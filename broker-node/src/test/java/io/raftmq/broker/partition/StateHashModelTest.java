@@ -33,6 +33,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -49,7 +50,7 @@ class StateHashModelTest {
     Path dir;
 
     @ParameterizedTest
-    @ValueSource(longs = {-1, -2})
+    @MethodSource("seeds")
     void equalEntriesGiveEqualHashes(long seed) {
         Random random = new Random(seed);
         try (StateStore store = openStore()) {
@@ -256,5 +257,10 @@ class StateHashModelTest {
                 store.flush(); // RocksDB stalled writes, so the snapshot lacks the gathered puts
             }
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 2);
     }
 }

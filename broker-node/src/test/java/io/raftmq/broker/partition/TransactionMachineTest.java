@@ -339,7 +339,7 @@ class TransactionMachineTest {
     /** Random begins, ends, questions, losses of leadership and restarts; what is visible is what was committed. */
     @Test
     void whatIsCommittedIsVisibleOnceAndNothingElseIs() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         TestPartition each = new TestPartition();
         TreeMap<Long, Boolean> decided = new TreeMap<>();

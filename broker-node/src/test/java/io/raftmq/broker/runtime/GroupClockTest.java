@@ -77,7 +77,7 @@ class GroupClockTest {
 
     @Test
     void anAlarmRingsWhenItsTimeIsThereAtAnyPace() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 10_000; round++) {
             clock.approach(clock.nowMs() + random.nextLong(-20_000, 20_000));

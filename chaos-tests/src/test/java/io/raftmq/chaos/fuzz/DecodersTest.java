@@ -10,11 +10,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Every decoder takes whatever comes, or refuses it with the one exception it is to refuse with. {@code -Dfuzz.inputs=N} tries
- * N inputs for each, {@code -Dfuzz.seed=S} others; {@code mvn -Pfuzz} lets Jazzer look for them by coverage.
+ * N inputs for each, {@code -Dchaos.seed=S} others; {@code mvn -Pfuzz} lets Jazzer look for them by coverage.
  */
 @Tag("cluster")
 final class DecodersTest {
-    private static final long SEED = Long.getLong("fuzz.seed", 1);
+    private static final long SEED = Long.getLong("chaos.seed", 1);
 
     /** The share of each target's inputs that is tried; {@code -Psoak} tries all. */
     private static final long PERCENT = Long.getLong("fuzz.percent", 5);

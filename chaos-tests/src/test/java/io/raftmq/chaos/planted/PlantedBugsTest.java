@@ -12,14 +12,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The general checkers catch each planted bug by its expected symptom, and find nothing in the clean build on the same seeds.
- * A run takes a {@link Sample}; {@code -Dplanted.all=true} takes all.
+ * {@code chaos.seed} chooses one of each checker's seeds; {@code -Dplanted.all-seeds=true} takes them all.
  */
 @Tag("cluster")
 final class PlantedBugsTest {
-    private static final Sample SAMPLE = Sample.configured();
+    private static List<Long> seeds(Hunt hunt) {
+        return Boolean.getBoolean("planted.all-seeds")
+                ? hunt.seeds
+                : List.of(hunt.seeds.get(Math.floorMod(Long.getLong("chaos.seed", 1), hunt.seeds.size())));
+    }
 
     static List<PlantedBug> bugs() {
-        return SAMPLE.bugs();
+        return PlantedBugs.ALL;
     }
 
     static Stream<Hunt> hunts() {
@@ -29,7 +33,7 @@ final class PlantedBugsTest {
     @ParameterizedTest
     @MethodSource("hunts")
     void theCleanBuildRaisesNothing(Hunt hunt) throws ReflectiveOperationException {
-        for (long seed : SAMPLE.seeds(hunt)) {
+        for (long seed : seeds(hunt)) {
             assertThatCode(() -> hunt.in(PlantedWorld.clean(hunt)).accept(seed)).doesNotThrowAnyException();
         }
     }
@@ -38,7 +42,7 @@ final class PlantedBugsTest {
     @MethodSource("bugs")
     void isCaughtOnEachSeed(PlantedBug bug) throws Exception {
         PlantedWorld world = PlantedWorld.with(bug);
-        for (long seed : SAMPLE.seeds(bug.hunt())) {
+        for (long seed : seeds(bug.hunt())) {
             Throwable caught = catchThrowable(() -> bug.hunt().in(world).accept(seed));
             assertThat(caught).as("%s, seed %s", bug, seed).isNotNull();
             if (!bug.explains(caught)) {

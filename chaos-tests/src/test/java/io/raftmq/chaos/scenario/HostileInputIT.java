@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a broken or hostile client sends to a real node: each gets a typed answer or a closed door, and the node serves on. */
@@ -142,7 +144,7 @@ class HostileInputIT {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {11, 12, 13})
+    @MethodSource("seeds")
     void randomBytesHarmNobody(long seed) throws IOException {
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {
@@ -216,5 +218,10 @@ class HostileInputIT {
         } catch (SocketException reset) {
             return null;
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 3);
     }
 }

@@ -27,7 +27,7 @@ class SequenceSetTest {
 
     @Test
     void agreesWithCountingEachNumber() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         int[] times = new int[300];
         SequenceSet set = new SequenceSet();

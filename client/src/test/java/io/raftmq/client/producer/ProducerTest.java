@@ -35,11 +35,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -466,7 +468,7 @@ class ProducerTest {
 
     /** Every fault there is, at random: in the end each message is stored once, each partition in order. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void faultsAtRandomLoseDoubleAndReorderNothing(long seed) {
         Random random = new Random(seed);
         FakeCluster.Topic topic = cluster.createTopic("t", 3);
@@ -511,5 +513,10 @@ class ProducerTest {
                 assertThat(sends.get(i).join().offset()).as("seed " + seed).isEqualTo(i / 3);
             }
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 4);
     }
 }

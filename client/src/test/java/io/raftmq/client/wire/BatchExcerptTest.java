@@ -40,7 +40,8 @@ class BatchExcerptTest {
     /** Their born hosts change, stay and end at random, so most are told by a message that is left out. */
     @Test
     void anyMessagesAreReadAsInTheirBatch() {
-        for (long seed = 0; seed < 200; seed++) {
+        long firstSeed = Long.getLong("chaos.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 200; seed++) {
             Random random = new Random(seed);
             List<MessageRecord> messages = RecordBatchTest.randomMessages(random);
             BitSet slots = BitSet.valueOf(new long[] {random.nextLong()}).get(0, messages.size());

@@ -47,7 +47,7 @@ class BatchIndexTest {
 
     @Test
     void headsSayWhatTheWholeMessagesSay() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             List<MessageRecord> messages = new ArrayList<>();
@@ -91,7 +91,7 @@ class BatchIndexTest {
 
     @Test
     void whatPassedIsReadBack() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 2_000; round++) {
             int count = 1 + random.nextInt(40);

@@ -113,7 +113,7 @@ class BatchTraitsTest {
 
     @Test
     void anyOtherBytesAreRefusedOrReadAsTraits() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         ByteBuffer batch = build(
                 BatchHeader.CODEC_NONE,
@@ -136,7 +136,7 @@ class BatchTraitsTest {
 
     @Test
     void writtenTraitsAreReadBack() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             List<MessageTraits> messages = new ArrayList<>();

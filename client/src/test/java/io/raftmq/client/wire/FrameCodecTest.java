@@ -117,7 +117,8 @@ class FrameCodecTest {
 
     @Test
     void randomBytesNeverDoMoreThanFail() {
-        for (long seed = 0; seed < 20_000; seed++) {
+        long firstSeed = Long.getLong("chaos.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 20_000; seed++) {
             Random random = new Random(seed);
             byte[] bytes = new byte[random.nextInt(64)];
             random.nextBytes(bytes);

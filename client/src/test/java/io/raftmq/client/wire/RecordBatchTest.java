@@ -94,7 +94,8 @@ class RecordBatchTest {
     @ParameterizedTest
     @ValueSource(ints = {BatchHeader.CODEC_NONE, BatchHeader.CODEC_LZ4, BatchHeader.CODEC_ZSTD})
     void whatIsWrittenIsRead(int codec) {
-        for (long seed = 0; seed < 300; seed++) {
+        long firstSeed = Long.getLong("chaos.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 300; seed++) {
             List<MessageRecord> messages = randomMessages(new Random(seed));
             byte[] bytes = batch(messages, codec);
             ByteBuffer buffer = ByteBuffer.allocate(bytes.length + 8).position(3);
@@ -224,7 +225,8 @@ class RecordBatchTest {
     @ValueSource(ints = {BatchHeader.CODEC_NONE, BatchHeader.CODEC_LZ4, BatchHeader.CODEC_ZSTD})
     void liesWithARightCrcAreRefusedOrHarmless(int codec) {
         int refused = 0;
-        for (long seed = 0; seed < 1_000; seed++) {
+        long firstSeed = Long.getLong("chaos.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 1_000; seed++) {
             Random random = new Random(seed);
             byte[] bytes = batch(randomMessages(random), codec);
             for (int i = 1 + random.nextInt(4); i > 0; i--) {

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -25,7 +27,7 @@ class MembershipPlanTest {
     private static final long CAUGHT_UP = 10;
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @MethodSource("seeds")
     void anyInterruptionIsOvercome(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
@@ -157,5 +159,10 @@ class MembershipPlanTest {
             assertThat(voters).isEqualTo(wanted);
             assertThat(List.copyOf(learners)).containsExactlyInAnyOrderElementsOf(wantedLearners);
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 10);
     }
 }

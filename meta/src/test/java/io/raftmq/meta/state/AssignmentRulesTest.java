@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AssignmentRulesTest {
@@ -256,7 +258,7 @@ class AssignmentRulesTest {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void noPartitionEverHasTwoOwnersAtAnEpoch(long seed) {
         Random random = new Random(seed);
         Map<String, List<OwnedPartition>> views = new HashMap<>();
@@ -290,5 +292,10 @@ class AssignmentRulesTest {
             assertThat(owned("m" + i)).isEqualTo(2);
         }
         assertThat(ImageStore.load(world.state, 1)).isEqualTo(world.image);
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 6);
     }
 }

@@ -33,7 +33,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -44,7 +46,7 @@ class RandomHistoryTest {
     private static final int STEPS = 600;
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void everyReplicaHasTheSameImage(long seed) {
         Random random = new Random(seed);
         World world = new World();
@@ -240,5 +242,10 @@ class RandomHistoryTest {
                             voters.stream().map(Replica::peer).toList(),
                             List.of()));
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 8);
     }
 }

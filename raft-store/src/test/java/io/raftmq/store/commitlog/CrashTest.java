@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Power cuts, kills and I/O errors by the thousand, each followed by a recovery that is compared with a model.
- * {@code -Dlog.crashes=N} runs more, {@code -Dlog.seed=S} begins elsewhere; a failure names its seed.
+ * {@code -Dlog.crashes=N} runs more, {@code -Dchaos.seed=S} begins elsewhere; a failure names its seed.
  */
 final class CrashTest {
     @BeforeAll
@@ -20,7 +20,7 @@ final class CrashTest {
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void nothingSyncedIsLostAndNothingAppears() {
-        CrashRun run = new CrashRun(Long.getLong("log.seed", 1));
+        CrashRun run = new CrashRun(Long.getLong("chaos.seed", 1));
         run.crashes(Integer.getInteger("log.crashes", 20_000));
         System.out.println(run);
         assertThat(run.evidence().lostSectors).isPositive();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** No damage to a log's files is silent. {@code -Dlog.damages=N} tries more of it, {@code -Dlog.seed=S} elsewhere. */
+/** No damage to a log's files is silent. {@code -Dlog.damages=N} tries more of it, {@code -Dchaos.seed=S} elsewhere. */
 final class LogDamageTest {
     @BeforeAll
     static void quiet() {
@@ -21,7 +21,7 @@ final class LogDamageTest {
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void everyDamageIsFoundMendedOrHarmless() throws IOException {
         int damages = Integer.getInteger("log.damages", 3_000);
-        Map<Damage, Integer> found = new LogDamageRun(Long.getLong("log.seed", 7)).damages(damages);
+        Map<Damage, Integer> found = new LogDamageRun(Long.getLong("chaos.seed", 1)).damages(damages);
         System.out.println(damages + " damages, of which the log spoke of " + found);
         assertThat(found).containsOnlyKeys(Damage.values());
         assertThat(found.values()).as("damage of each kind that hit an entry").allMatch(said -> said > 0);

@@ -59,7 +59,7 @@ class OfflineLogTest {
 
     @Test
     void agreesWithRecoveryAfterTruncationsErasuresAndRelocations() throws IOException {
-        Random random = new Random(Long.getLong("offline.seed", 1));
+        Random random = new Random(Long.getLong("chaos.seed", 1));
         long relocated = 0;
         long term = 1;
         for (int round = 0; round < Integer.getInteger("offline.rounds", 6); round++) {

@@ -33,7 +33,7 @@ class StateDamageTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("state.seed", 11);
+    private final long seed = Long.getLong("chaos.seed", 1);
     private final Random random = new Random(seed);
     private final Map<Long, Map<String, String>> contents = new TreeMap<>();
     private int said;

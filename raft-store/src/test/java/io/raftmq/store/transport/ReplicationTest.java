@@ -30,7 +30,7 @@ class ReplicationTest {
     @Timeout(120)
     void replicatesFiftyThousandEntriesByteForByte() throws Exception {
         int entries = 50_000;
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         try (TestCluster cluster = new TestCluster(3, 1, options -> options)) {

@@ -21,8 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EntryFormatTest {
@@ -126,7 +128,7 @@ class EntryFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void damagedBytesAreReadOrRefusedAndNothingElse(long seed) {
         Random random = new Random(seed);
         byte[] whole = oneOfEach().array();
@@ -142,7 +144,7 @@ class EntryFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {4, 5})
+    @MethodSource("seeds")
     void randomBytesAreReadOrRefusedAndNothingElse(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 50_000; i++) {
@@ -178,5 +180,10 @@ class EntryFormatTest {
             assertThat(source.varint()).isEqualTo(number & Long.MAX_VALUE);
             source.end();
         }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("chaos.seed", 1);
+        return LongStream.range(first, first + 3);
     }
 }

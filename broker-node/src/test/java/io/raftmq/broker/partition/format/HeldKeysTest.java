@@ -187,7 +187,7 @@ class HeldKeysTest {
 
     @Test
     void randomHistoriesAgreeWithAMap() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         for (int round = 0; round < 20; round++) {
             new History(seed + round).run();
         }

@@ -47,7 +47,7 @@ class StateOverlayTest {
 
     @Test
     void readsWhatWasWrittenBeforeAndAfterItIsCommitted() {
-        long number = System.nanoTime();
+        long number = Long.getLong("chaos.seed", 1);
         String seed = "seed " + number;
         Random random = new Random(number);
         StateOverlay applied = new StateOverlay(state);
@@ -74,7 +74,7 @@ class StateOverlayTest {
 
     @Test
     void aViewLetsGoOfWhatWasApplied() {
-        long number = System.nanoTime();
+        long number = Long.getLong("chaos.seed", 1);
         String seed = "seed " + number;
         Random random = new Random(number);
         StateOverlay view = new StateOverlay(state).ahead();

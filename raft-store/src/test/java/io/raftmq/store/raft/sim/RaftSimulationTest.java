@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * No history violates an {@link Invariant}. System properties: {@code raft.sim.histories}, {@code raft.sim.seed} (of the first
+ * No history violates an {@link Invariant}. System properties: {@code raft.sim.histories}, {@code chaos.seed} (of the first
  * batch; each further batch takes the next), {@code raft.sim.batch} (histories side by side), {@code raft.sim.bound} (seconds),
  * {@code raft.sim.log} (the stores' log level), {@code raft.sim.steps} (print every history).
  */
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RaftSimulationTest {
     private static final int HISTORIES = Integer.getInteger("raft.sim.histories", 60);
     private static final int BATCH = Integer.getInteger("raft.sim.batch", HISTORIES > 1_000 ? 100 : 20);
-    private static final long SEED = Long.getLong("raft.sim.seed", 1);
+    private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final long BOUND_MILLIS = 1_000 * Long.getLong("raft.sim.bound", 60);
 
     /** Every wait in a history is bounded, and a long run must not be cut short. */

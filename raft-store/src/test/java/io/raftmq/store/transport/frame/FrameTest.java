@@ -107,7 +107,7 @@ class FrameTest {
 
     @Test
     void takesFramesInWhateverPiecesTheyCome() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
@@ -154,7 +154,7 @@ class FrameTest {
 
     @Test
     void survivesRandomBytes() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 20_000; round++) {

@@ -168,7 +168,7 @@ class NodeNetworkTest {
     @Test
     void closesConnectionsThatSpeakNonsense() throws Exception {
         NodeAddress server = listen(TestNetworks::answer);
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 30; i++) {

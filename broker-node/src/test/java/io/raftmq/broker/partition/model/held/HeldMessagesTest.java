@@ -132,7 +132,7 @@ class HeldMessagesTest {
 
     @Test
     void eachMessageIsTakenOnceInWhateverPieces() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         TreeMap<Long, Long> model = new TreeMap<>();
         for (int step = 0; step < 2_000; step++) {

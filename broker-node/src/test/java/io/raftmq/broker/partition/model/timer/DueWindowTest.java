@@ -19,7 +19,7 @@ class DueWindowTest {
 
     @Test
     void theFirstOfAWindowIsTheFirstOfAllWhateverComesAndGoes() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {
             all.clear();

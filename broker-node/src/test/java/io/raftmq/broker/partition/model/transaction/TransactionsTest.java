@@ -63,7 +63,7 @@ class TransactionsTest {
 
     @Test
     void tablesAndOverlayAgreeWithTheModel() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
         Model now = new Model();
         Model ahead = new Model();
