@@ -627,7 +627,7 @@
                   <log.crashes>200000</log.crashes>
                   <state.damages>2000</state.damages>
                   <state.steps>10000</state.steps>
-                  <planted.all>true</planted.all>
+                  <planted.all-seeds>true</planted.all-seeds>
                   <fuzz.percent>100</fuzz.percent>
                   <raft.sim.histories>1000</raft.sim.histories>
                   <waiting.retries>1000000</waiting.retries>

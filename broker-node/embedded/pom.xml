@@ -71,6 +71,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${prebuilt}</skip>
               <target>
                 <delete dir="${staging}" />
                 <copy todir="${staging}" flatten="true" preservelastmodified="true">

@@ -27,7 +27,7 @@
     <!-- These modules are not part of the first tier, so the profile "prebuilt" does not apply to them. -->
     <spotless.check.skip>false</spotless.check.skip>
     <test.surefire.skip>${skipTests}</test.surefire.skip>
-    <test.tags>!slow &amp; !faults</test.tags>
+    <test.tags>!faults</test.tags>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -108,14 +108,8 @@
     </plugins>
   </build>
 
-  <!-- The profiles "rocketmq" and "soak" also run the tests tagged "slow". Those tagged "faults" belong to the third tier. -->
+  <!-- The tests tagged "faults" belong to the third tier. -->
   <profiles>
-    <profile>
-      <id>rocketmq</id>
-      <properties>
-        <test.tags>!faults</test.tags>
-      </properties>
-    </profile>
     <profile>
       <id>chaos</id>
       <properties>

@@ -100,7 +100,9 @@ class RocketMqRoutesTest {
 
         CompletableFuture<Void> stopped;
         try (RemotingProbe client = new RemotingProbe(draining, null)) {
-            Nodes.await("the topic has a leader", () -> client.ask(requests.of(MAX_OFFSET)).code() == 0);
+            Nodes.await(
+                    "the topic has a leader",
+                    () -> client.ask(requests.of(MAX_OFFSET)).code() == 0);
             stopped = CompletableFuture.runAsync(() -> cluster.stop(3));
             awaitRoute(route -> !addresses(route, 0).containsValue(draining));
 

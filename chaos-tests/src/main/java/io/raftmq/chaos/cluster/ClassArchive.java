@@ -40,7 +40,9 @@ public final class ClassArchive {
     /** What a broker's command line needs to use the archive; nothing before it is made or after it is deleted. */
     static List<String> flags() {
         Path archive = made;
-        return archive == null || !Files.isReadable(archive) ? List.of() : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
+        return archive == null || !Files.isReadable(archive)
+                ? List.of()
+                : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
     }
 
     /**

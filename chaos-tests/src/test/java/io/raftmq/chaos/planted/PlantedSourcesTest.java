@@ -2,9 +2,6 @@ package io.raftmq.chaos.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The cheap checks of all planted bugs; {@link PlantedBugsTest} compiles and runs them. */

@@ -3,7 +3,6 @@ package io.raftmq.meta.runtime;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The hunt finds nothing. Its seed is in each failure. */
 class RegisterHuntTest {
