@@ -143,6 +143,9 @@ final class RecoverCommand implements Callable<Integer> {
         Coordinator.Proposal proposal = coordinator.propose();
         if (!json) {
             print(RecoveryReport.text(proposal.plan()));
+            if (coordinator.repairedEntries() > 0) {
+                print("Corrupt log entries that were repaired from other survivors: " + coordinator.repairedEntries());
+            }
         }
         if (confirm) {
             coordinator.carryOut(proposal, allowEmpty);
@@ -151,11 +154,13 @@ final class RecoverCommand implements Callable<Integer> {
         print(
                 json
                         ? RecoveryReport.json(proposal.plan())
+                                .put("entriesRepaired", coordinator.repairedEntries())
                                 .put("state", stage.name().toLowerCase(Locale.ROOT))
                                 .toString()
                         : switch (stage) {
                             case PLANNED ->
-                                "Nothing was changed. Add --confirm to carry out this plan: it cannot be undone, and the lost"
+                                (coordinator.repairedEntries() > 0 ? "Nothing else" : "Nothing")
+                                        + " was changed. Add --confirm to carry out this plan: it cannot be undone, and the lost"
                                         + " nodes' data directories can never join again.";
                             case INTERRUPTED -> "This recovery was interrupted. Add --confirm to finish it.";
                             case DONE ->

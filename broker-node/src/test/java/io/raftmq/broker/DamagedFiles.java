@@ -28,6 +28,16 @@ record DamagedFiles(Path directory) {
         }
     }
 
+    /** Zeroes {@code length} bytes, from {@code shift} bytes behind the first place where the log has {@code text}. */
+    void zero(String text, int shift, int length) throws IOException {
+        LogDamage place = LogDamage.flipAByteOf(text, directory);
+        place.undo();
+        try (RandomAccessFile bytes = new RandomAccessFile(place.file().toFile(), "rw")) {
+            bytes.seek(place.at() + shift);
+            bytes.write(new byte[length]);
+        }
+    }
+
     private static void flip(Path file, int at) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(at);

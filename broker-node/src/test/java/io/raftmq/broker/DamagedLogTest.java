@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -60,7 +61,7 @@ class DamagedLogTest {
     }
 
     @Test
-    void damageInTheLastSegmentTakesItsPartitionOutOfActionAndNoOther() throws Exception {
+    void damageThatMustBeReplayedTakesItsPartitionOutOfActionAndNoOther() throws Exception {
         BrokerConfig config = Nodes.config(1, dir.resolve("data"), Map.of());
         byte[] marked = "the one that will be damaged".getBytes(UTF_8);
         long damaged;
@@ -76,6 +77,8 @@ class DamagedLogTest {
             node.produce(damaged, "after".getBytes(UTF_8));
         }
         new DamagedFiles(dir.resolve("data/store/log")).flipByteIn(marked);
+        Files.move(dir.resolve("data/store/state"), dir.resolve("state")); // as after a crash before its first flush
+
         try (SingleNode node = SingleNode.start(config)) {
             assertThat(SingleNode.bodies(node.fetch(sound, 0, 0))).hasSize(3);
             assertThat(node.produce(sound, marked)).isEqualTo(3);

@@ -11,19 +11,27 @@ import io.raftmq.broker.dump.DumpCommand;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.cli.RaftMqCli;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.raft.RaftStoreOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -236,6 +244,70 @@ class DumpTest {
         assertThat(run(commands.get(3)).lines())
                 .extracting(line -> line.path("group").asText())
                 .containsExactly("billing");
+    }
+
+    @Test
+    void whatAGroupIsOwedBehindRetentionIsPrintedOnce() throws Exception {
+        Path data = dir.resolve("data");
+        GroupId id;
+        try (BrokerNode node = Nodes.start(Nodes.config(1, data, Map.of("retention.check", "1s")));
+                Orders orders = Orders.at(node)) {
+            orders.create("owed", 4);
+            id = node.api().image().topic("owed").orElseThrow().group(0);
+            try (SimpleConsumer billing = orders.consumer("billing", "owed");
+                    SimpleConsumer audit = orders.consumer("audit", "owed")) {
+                Orders.lease(audit, 1);
+                List<MessageView> leased = Orders.lease(billing, 4);
+                billing.retry(leased.get(0), Duration.ofHours(1));
+                billing.ack(leased.get(1));
+                billing.reject(leased.get(2), "no stock");
+            }
+            Orders.command(node, 0, "topic alter owed --retention 1s");
+            try (var pull = orders.client().pullConsumer(PullConsumerOptions.defaults())) {
+                Nodes.await("retention", () -> pull.beginningOffset(new TopicPartition("owed", 0)) == 4);
+            }
+            Orders.command(node, 0, "dlq resend billing --all");
+        }
+        // A state check or a membership change leaves an empty entry.
+        try (CommitLog log = CommitLog.open(
+                RaftStoreOptions.of(data.resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0))
+                        .commitLog()
+                        .withSegments(16 << 20, 1 << 20),
+                (what, cause) -> {
+                    throw new AssertionError(what, cause);
+                })) {
+            long last = log.group(id).lastIndex();
+            log.group(id)
+                    .append(
+                            List.of(new LogRecord(
+                                    LogRecord.Kind.DATA, last + 1, log.group(id).term(last), ByteBuffer.allocate(0))),
+                            true);
+        }
+
+        Result result = dump(data);
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.values("message", "body")).flatMap(Orders::numbersIn).containsExactly(0, 2, 3);
+        assertThat(result.of("message").get(0).path("owedTo"))
+                .map(JsonNode::asText)
+                .containsExactly("audit", "billing");
+        assertThat(dump(data, "--from-offset", "1", "--to-offset", "2").values("message", "offset"))
+                .containsExactly("2");
+        assertThat(dump(data, "--partition", "0,1").status()).isOne();
+        flip(data, "owed#3.");
+        assertThat(dump(data).err()).contains("offsets 3 to 3 are missing");
+    }
+
+    @Test
+    void anOutputFileDoesNotFillTheNodesDisk() throws Exception {
+        Path file = dir.resolve("node.jsonl");
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        try (OutputStream out = Files.newOutputStream(file)) {
+            assertThat(new CommandLine(new DumpCommand(out, err, file))
+                            .execute("--dir", stopped.toString(), "--topic", "bulk", "--max-disk-percent", "0"))
+                    .isOne();
+        }
+        assertThat(err.toString(UTF_8)).containsPattern("needs at least \\d+ more bytes, .* has room for \\d+");
+        assertThat(file).isEmptyFile();
     }
 
     @Test

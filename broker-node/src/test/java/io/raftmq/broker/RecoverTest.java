@@ -14,26 +14,17 @@ import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.PartitionInfo;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.meta.model.Endpoint;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /**
  * Node 3 of three is lost. The metadata keeps its majority, but partitions with one or two replicas do not. The recovery of the two
@@ -46,15 +37,14 @@ final class RecoverTest {
 
     private TestCluster cluster;
 
-    private record Result(int status, String output) {}
-
     private static final class Crash extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
     @Test
     void twoSurvivorsContinueThroughACrashAtEveryStep() throws Exception {
-        try (TestCluster started = new TestCluster(dir, 3, Map.of("partition.keep-departed", "0s"))) {
+        try (TestCluster started =
+                new TestCluster(dir, 3, Map.of("partition.keep-departed", "0s", "shutdown.transfer", "0s"))) {
             cluster = started;
             long three = topicOn("three", 1, 2, 3);
             long two = topicOn("two", 2, 3);
@@ -74,7 +64,7 @@ final class RecoverTest {
             assertThat(recover(1, "--lost-nodes", "3"))
                     .matches(result -> result.status() == 3 && result.output().contains("node 2 does not answer"));
 
-            CompletableFuture<Result> waiting = waitOn(2);
+            CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
             assertThat(recover(1, "--lost-nodes", "3", "--confirm").output())
                     .containsPattern("three +0 +complete")
                     .containsPattern("two +0 +uncertain +2 ")
@@ -88,11 +78,11 @@ final class RecoverTest {
             assertThat(recover(1, "--lost-nodes", "3", "--confirm").status())
                     .as("node 1 is done, but node 2 is not")
                     .isEqualTo(3);
-            waiting = waitOn(2);
+            waiting = RecoverRun.waitOn(cluster, 2);
             assertThat(recover(1, "--lost-nodes", "3", "--confirm").output()).contains("The recovery is complete");
             assertThat(waiting.join().status()).isZero();
 
-            startSurvivors();
+            cluster.startTogether(1, 2);
             assertThat(cluster.metadata().getClusterId()).isNotEqualTo(oldId);
             assertThat(cluster.fetchAll(three)).isEqualTo(TestCluster.bodies(3));
             assertThat(cluster.fetchAll(two)).isEqualTo(TestCluster.bodies(3));
@@ -188,16 +178,6 @@ final class RecoverTest {
         });
     }
 
-    private void startSurvivors() throws Exception {
-        FutureTask<Void> second = new FutureTask<>(() -> {
-            cluster.start(2);
-            return null;
-        });
-        new Thread(second).start();
-        cluster.start(1);
-        second.get();
-    }
-
     private HandshakeResponse handshake() throws Exception {
         try (WireProbe probe = new WireProbe(cluster.node(1).clientPort())) {
             return probe.ask(ApiKey.HANDSHAKE, HandshakeRequest.getDefaultInstance())
@@ -213,43 +193,7 @@ final class RecoverTest {
         }
     }
 
-    /** Runs the runbook's command for the other survivors; returns once it listens. */
-    private CompletableFuture<Result> waitOn(int node) throws Exception {
-        String prefix = "raftmq recover --config node.properties ";
-        String[] options = Files.readAllLines(Path.of("../docs/operations/lost-majority.md")).stream()
-                .map(String::strip)
-                .filter(line -> line.startsWith(prefix))
-                .findFirst()
-                .orElseThrow()
-                .substring(prefix.length())
-                .split(" ");
-        StringWriter output = new StringWriter();
-        CompletableFuture<Result> result =
-                CompletableFuture.supplyAsync(() -> recover(node, output, options), task -> new Thread(task).start());
-        Nodes.await("node " + node + " waits", () -> output.toString().contains("is waiting") || result.isDone());
-        assertThat(result).isNotDone();
-        return result;
-    }
-
-    private Result recover(int node, String... options) {
-        return recover(node, new StringWriter(), options);
-    }
-
-    private Result recover(int node, StringWriter output, String... options) {
-        Path file = dir.resolve(node + ".properties");
-        List<String> lines = new ArrayList<>(
-                List.of("node.id=" + node, "data.dir=" + cluster.directory(node), "log.segment.bytes=16MiB"));
-        cluster.settings(node).forEach((key, value) -> lines.add(key + "=" + value));
-        try {
-            Files.write(file, lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        int status = new CommandLine(new RecoverCommand())
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(Stream.concat(Stream.of("--config", file.toString()), Stream.of(options))
-                        .toArray(String[]::new));
-        return new Result(status, output.toString());
+    private RecoverRun recover(int node, String... options) {
+        return RecoverRun.on(cluster, node, options);
     }
 }

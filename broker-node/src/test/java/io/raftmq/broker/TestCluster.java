@@ -81,6 +81,18 @@ final class TestCluster implements AutoCloseable {
         awaitReady(id);
     }
 
+    /** Starts nodes that need each other to become ready. */
+    void startTogether(int... ids) throws Exception {
+        IntStream.of(ids)
+                .mapToObj(id ->
+                        CompletableFuture.runAsync(() -> nodes.put(id, open(id)), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        for (int id : ids) {
+            awaitReady(id);
+        }
+    }
+
     /** Stops a node and starts it with other settings; waits until it is ready. */
     void restartWith(int id, Map<String, String> changed) throws Exception {
         stop(id);

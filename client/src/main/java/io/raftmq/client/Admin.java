@@ -363,6 +363,14 @@ public interface Admin {
     }
 
     /**
+     * Like {@link #startScrub}, but gives up each corrupt entry of which no replica has an intact copy. Its messages are lost for good,
+     * and consumers skip them. Needs feature level 4.
+     */
+    default ScrubStatus startScrubAcceptingLoss(int nodeId, long bytesPerSecond) {
+        throw new UnsupportedOperationException("this Admin implementation does not support scrubbing");
+    }
+
+    /**
      * Returns the status of the last scrub that {@link #startScrub} began on a node, or empty if there was none since
      * the node started.
      */

@@ -16,6 +16,14 @@ public record ScrubStatus(
         findings = List.copyOf(findings);
     }
 
-    /** A case of corruption, with the action that was taken or is needed. */
-    public record Finding(String description, boolean repaired) {}
+    /**
+     * A case of corruption, with the action that was taken or is needed.
+     *
+     * @param givenUp whether the repair was to give up an entry, whose messages are lost
+     */
+    public record Finding(String description, boolean repaired, boolean givenUp) {
+        public Finding(String description, boolean repaired) {
+            this(description, repaired, false);
+        }
+    }
 }

@@ -8,7 +8,7 @@ public final class Corruption {
     public static final String ADVICE =
             "Keep this data directory, and do not restore files from a copy. The node may be"
                     + " rebuilt from an empty directory only if all other nodes are ready and its partitions have a majority"
-                    + " without it: a cluster of one node, and partitions of one or two replicas, lose their data that way. See"
+                    + " without it: a cluster of one node, and partitions of one or two replicas, lose their data that way; raftmq recover keeps what can be read. See"
                     + " \"A replica in quarantine\" in docs/operations/recovery.md";
 
     private Corruption() {}

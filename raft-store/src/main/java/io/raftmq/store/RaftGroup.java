@@ -51,8 +51,14 @@ public interface RaftGroup {
      *
      * @throws EntryGoneException if the index was trimmed or is not in the log
      * @throws DamagedEntryException if the entry's bytes fail their CRC32C and could not be repaired
+     * @throws EntryLostException if the entry was given up
      */
     LogSlice slice(long index);
+
+    /** Whether {@link #slice} has found that the entry was given up. Does no disk I/O. */
+    default boolean isLost(long index) {
+        return false;
+    }
 
     /**
      * Reads the payload of a large, rarely read entry with direct I/O. Blocks. Returns empty if the caller should use

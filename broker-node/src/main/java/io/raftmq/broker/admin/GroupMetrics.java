@@ -119,7 +119,8 @@ final class GroupMetrics {
                             SKIPPED,
                             node.counters(),
                             counters -> counters.skipped().of(group))
-                    .description("Messages deleted by retention or disk pressure before the group consumed them")
+                    .description(
+                            "Messages lost to retention, disk pressure or corruption before the group consumed them")
                     .tag("group", group)
                     .register(registry);
         }

@@ -13,6 +13,8 @@ import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.stats.Stats;
 import io.raftmq.client.wire.text.Counts;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
@@ -69,7 +71,9 @@ public record NodeView(
         if (config.rocketMq().grpcPort() >= 0 && grpc.get().isEmpty()) {
             reasons.add("the port for gRPC clients is not open yet");
         }
-        long leaderless = leaderless();
+        long leaderless = partitions.all().stream()
+                .filter(partition -> !hasLeader(partition) && !cannotBeFilled(partition))
+                .count();
         if (leaderless > 0) {
             reasons.add(Counts.of(leaderless, "replica has", "replicas have") + " no known leader");
         }
@@ -88,6 +92,17 @@ public record NodeView(
         return partitions.all().stream()
                 .filter(partition -> !hasLeader(partition))
                 .count();
+    }
+
+    /** A new replica of a partition that has lost its majority, such as one that release 0.2.0 left offline. */
+    private boolean cannotBeFilled(PartitionRuntime replica) {
+        MetadataImage image = meta.image();
+        RaftGroup group = replica.group();
+        return group != null
+                && image.partition(replica.id())
+                        .filter(partition ->
+                                !partition.voters().contains(group.self()) && Repair.hasLostMajority(image, partition))
+                        .isPresent();
     }
 
     private static boolean hasLeader(PartitionRuntime partition) {

@@ -33,12 +33,14 @@ final class Dump {
                 Map<Long, String> names = TopicNames.byUid(state, log, output);
                 Set<String> absent = new TreeSet<>(selection.topics());
                 Set<Long> absentUids = new TreeSet<>(selection.topicUids());
+                Set<Integer> absentNumbers = new TreeSet<>(selection.partitions());
                 int dumped = 0;
                 for (GroupId id : partitions) {
                     String topic = names.get(id.topicUid());
                     if (selection.includes(id, topic)) {
                         absent.removeIf(name -> name.equals(topic));
                         absentUids.remove(id.topicUid());
+                        absentNumbers.remove(id.partition());
                         new PartitionDump(new Lines(id, topic), log, selection, output).run(state, scratch);
                         dumped++;
                     }
@@ -47,6 +49,8 @@ final class Dump {
                         topic -> output.gap("the directory has no selected partition of a topic named " + topic));
                 absentUids.forEach(
                         uid -> output.gap("the directory has no selected partition of a topic with the uid " + uid));
+                absentNumbers.forEach(
+                        number -> output.gap("the directory has no partition " + number + " of a selected topic"));
                 output.flush();
                 output.note("partitions: " + dumped + ", lines: " + output.lines() + ", gaps: " + output.gaps());
             }

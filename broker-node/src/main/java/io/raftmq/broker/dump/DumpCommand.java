@@ -43,6 +43,7 @@ public final class DumpCommand implements Callable<Integer> {
 
     private final OutputStream out;
     private final OutputStream err;
+    private final @Nullable Path outFile;
 
     @Option(
             names = "--dir",
@@ -96,15 +97,31 @@ public final class DumpCommand implements Callable<Integer> {
             description = "Where to keep temporary files. Default: the JVM's temporary directory")
     private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(
+            names = "--max-disk-percent",
+            paramLabel = "N",
+            description =
+                    "Stop before an output file fills the data directory's disk beyond this; use the node's disk.trim.percent. Default: ${DEFAULT-VALUE}")
+    private int maxDiskPercent = 85;
+
     @Option(names = "--json", description = "Print JSON on standard error too")
     private boolean json;
 
     /** Not {@code System.out}, which hides that the reader of a pipe has gone. */
     public DumpCommand() {
-        this(new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err));
+        this(
+                new FileOutputStream(FileDescriptor.out),
+                new FileOutputStream(FileDescriptor.err),
+                Path.of("/dev/stdout"));
     }
 
     public DumpCommand(OutputStream out, OutputStream err) {
+        this(out, err, null);
+    }
+
+    /** @param outFile what {@code out} writes to, if that is known */
+    public DumpCommand(OutputStream out, OutputStream err, @Nullable Path outFile) {
+        this.outFile = outFile;
         this.out = out;
         this.err = err;
     }
@@ -137,6 +154,8 @@ public final class DumpCommand implements Callable<Integer> {
     private @Nullable String wrongUsage() throws IOException {
         if (fromOffset < 0 || toOffset < fromOffset) {
             return "--from-offset must not be negative, or above --to-offset";
+        } else if (maxDiskPercent < 0 || maxDiskPercent > 100) {
+            return "--max-disk-percent must be from 0 to 100";
         } else if (untilMs < sinceMs) {
             return "--since must not be after --until";
         } else if (partitions.stream().anyMatch(partition -> partition < 0)) {
@@ -158,6 +177,10 @@ public final class DumpCommand implements Callable<Integer> {
             }
             Selection selection =
                     new Selection(types, topics, topicUids, partitions, fromOffset, toOffset, sinceMs, untilMs);
+            output.limitTo(DumpRoom.ofOutput(outFile, directory, maxDiskPercent));
+            if (topics.isEmpty() && topicUids.isEmpty() && partitions.isEmpty()) {
+                DumpRoom.requireForStates(directory.resolve("store/state"), temporary);
+            }
             try (TemporaryDirectory scratch = new TemporaryDirectory(temporary)) {
                 new Dump(selection, output).run(directory.resolve("store"), scratch.path());
             }

@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.store.GroupId;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +61,13 @@ record Lines(GroupId id, @Nullable String topic) {
                 .put("storeTime", time(storeTimeMs))
                 .put("bodyBase64", Base64.getEncoder().encodeToString(message.body()))
                 .put("attempt", 1);
-        String text = new String(message.body(), UTF_8);
-        return Arrays.equals(text.getBytes(UTF_8), message.body()) ? line.put("body", text) : line;
+        try { // stops at the first byte that is no text
+            return line.put(
+                    "body",
+                    UTF_8.newDecoder().decode(ByteBuffer.wrap(message.body())).toString());
+        } catch (CharacterCodingException binary) {
+            return line;
+        }
     }
 
     /** The partition, as a gap names it. */

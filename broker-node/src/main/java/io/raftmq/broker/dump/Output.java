@@ -18,6 +18,7 @@ final class Output {
     private final boolean json;
     private long lines;
     private long gaps;
+    private long room = Long.MAX_VALUE;
 
     /** @param json whether standard error gets JSON too */
     Output(OutputStream out, OutputStream err, boolean json) {
@@ -26,9 +27,31 @@ final class Output {
         this.json = json;
     }
 
-    void print(ObjectNode line) {
+    void limitTo(long bytes) {
+        room = bytes;
+    }
+
+    /** Ends the dump, after a whole line, unless so many more bytes may be written. */
+    void requireRoom(long bytes) {
         try {
-            out.write(Printable.line(line).getBytes(UTF_8));
+            if (bytes > room) {
+                flush();
+                throw new IOException(
+                        "its output needs at least " + bytes
+                                + " more bytes, and the data directory's disk has room for " + room
+                                + " before the node would delete messages early: write to another disk, select less, or raise --max-disk-percent");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void print(ObjectNode line) {
+        byte[] bytes = Printable.line(line).getBytes(UTF_8);
+        requireRoom(bytes.length + 1L);
+        room -= bytes.length + 1L;
+        try {
+            out.write(bytes);
             out.write('\n');
             lines++;
         } catch (IOException e) {

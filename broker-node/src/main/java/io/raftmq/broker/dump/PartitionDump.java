@@ -143,6 +143,11 @@ final class PartitionDump {
                             && logged.stored().test(slot)) {
                         ObjectNode line = lines.salvaged(
                                 type, logged.timeMs(), batch.messages().get(slot));
+                        if (type == LineType.TIMER) {
+                            line.put(
+                                    "deliverAt",
+                                    Lines.time(batch.messages().get(slot).deliverAtMs()));
+                        }
                         output.print(line.put("raftIndex", entry.index()));
                     }
                 }

@@ -40,4 +40,9 @@ record Selection(
     boolean includesTime(long timeMs) {
         return timeMs >= sinceMs && timeMs < untilMs;
     }
+
+    /** Whether every message of a selected partition is printed. */
+    boolean includesAllMessages() {
+        return fromOffset == 0 && toOffset == Long.MAX_VALUE && sinceMs == 0 && untilMs == Long.MAX_VALUE;
+    }
 }

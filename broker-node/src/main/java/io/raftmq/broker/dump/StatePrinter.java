@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupBacklog;
+import io.raftmq.broker.partition.query.OwedMessages;
 import io.raftmq.broker.partition.query.PendingTimer;
 import io.raftmq.client.wire.MessageRecord;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ final class StatePrinter {
 
     private final PartitionMachine machine;
     private final long committedIndex;
+    private final long committedEnd;
     private final Lines lines;
     private final Batches batches;
     private final Selection selection;
@@ -44,6 +46,7 @@ final class StatePrinter {
         this.batches = batches;
         this.selection = selection;
         this.output = output;
+        committedEnd = machine.endOffset();
         committedProgress = progress();
         machine.groups()
                 .names()
@@ -53,6 +56,10 @@ final class StatePrinter {
 
     void print() {
         if (selection.includes(LineType.MESSAGE)) {
+            if (selection.includesAllMessages()) {
+                output.requireRoom(machine.retainedBytes());
+            }
+            printOwed();
             printMessages();
         }
         if (selection.includes(LineType.TIMER)) {
@@ -69,6 +76,35 @@ final class StatePrinter {
             progress().stream()
                     .filter(line -> !committedProgress.contains(line))
                     .forEach(line -> output.print(line.put("committed", false)));
+        }
+    }
+
+    private void printOwed() {
+        OwedMessages all = machine.owed();
+        try (GapRuns missing = new GapRuns(output, lines + ": offsets")) {
+            for (OwedMessages.Owed owed = all.next(selection.fromOffset());
+                    owed != null && owed.offset() <= selection.toOffset();
+                    owed = all.next(owed.offset() + 1)) {
+                QueueEntry entry = owed.entry();
+                if (entry != null && !selection.includesTime(entry.storeTimeMs())) {
+                    continue;
+                }
+                MessageRecord message = entry == null
+                        ? null
+                        : read(machine.messages().located(entry), owed.offset() - entry.baseOffset());
+                if (entry == null || message == null) {
+                    missing.add(owed.offset(), owed.offset());
+                } else {
+                    ObjectNode line = lines.queued(
+                            LineType.MESSAGE,
+                            owed.offset() < committedEnd,
+                            owed.offset(),
+                            entry.storeTimeMs(),
+                            message);
+                    owed.groups().forEach(line.putArray("owedTo")::add);
+                    output.print(line);
+                }
+            }
         }
     }
 

@@ -35,6 +35,9 @@ final class TopicNames {
                 index <= last;
                 index = log.firstFound(GROUP, index + 1)) {
             OfflineLog.Entry entry = log.read(GROUP, index);
+            if ((entry == null || !entry.intact()) && !log.mayBeTorn(GROUP, index)) {
+                output.gap("metadata entry " + index + " is corrupt, so a topic's name may be missing");
+            }
             if (entry == null || !entry.intact() || !entry.isData()) {
                 continue;
             }

@@ -32,7 +32,7 @@ public record LoggedBatch(int position, int length, long timeMs, IntPredicate st
                         keyed.header().totalBytes(),
                         entry.groupTimeMs(),
                         slot -> !keyed.slots().get(slot).repeated()));
-            } else if (record instanceof HeldRecord.Carry carry) {
+            } else if (record instanceof HeldRecord.Carry carry && carry.batchBytes() > 0) {
                 batches.add(
                         new LoggedBatch(at + carry.batchAt(), carry.batchBytes(), entry.groupTimeMs(), slot -> true));
             }

@@ -4,20 +4,19 @@ import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
 import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.format.EntryReader;
-import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
+import io.raftmq.broker.partition.query.OwedMessages;
 import io.raftmq.broker.partition.query.ProducerProgress;
 import io.raftmq.broker.partition.query.StoredMessages;
 import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.broker.partition.state.PartitionState;
-import io.raftmq.broker.partition.state.PartitionState.At;
 import io.raftmq.broker.partition.state.Producers;
-import io.raftmq.broker.partition.state.StatePersister;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.SpareEntries;
@@ -108,25 +107,12 @@ public final class PartitionMachine {
         EntryReader entry = new EntryReader(payload);
         boolean effective = entry.ordinal() == head.chainNextIn(term);
         if (effective) {
-            to.state.overlay.writesTo(out);
-            to.checkpoints.between(head.groupTimeMs(), entry.groupTimeMs(), to.state.groups, out);
-            apply(entry, raftIndex, term, to.state, new StatePersister(out, to.state, to.queue, to.checkpoints));
+            to.apply(entry, raftIndex, term, out, to.state::apply);
         }
         if (leader != null && leader.term() == term) {
             leader.pipeline().replayed(entry.ordinal(), effective);
         }
         return effective;
-    }
-
-    private void apply(EntryReader entry, long raftIndex, long term, PartitionState target, StatePersister persister) {
-        target.head.entry(raftIndex, term, entry.groupTimeMs());
-        while (entry.hasNext()) {
-            PartitionRecord record = entry.next();
-            At at = new At(raftIndex, term, target.head.groupTimeMs(), entry.bodyPosition(), entry.bodyLength());
-            target.apply(record, at, persister);
-        }
-        entry.end();
-        persister.head(target.head);
     }
 
     /**
@@ -264,6 +250,12 @@ public final class PartitionMachine {
     /** The messages that are to join the queue later. */
     public WaitingMessages waiting() {
         return loaded().waiting;
+    }
+
+    /** The messages before the queue's start that groups are still owed. */
+    public OwedMessages owed() {
+        LoadedState from = loaded();
+        return new OwedMessages(from.state, new MessagePlaces(from.reader, from.state, from.queue));
     }
 
     /** Where the consumer groups stand. */

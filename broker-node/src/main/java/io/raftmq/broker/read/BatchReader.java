@@ -15,6 +15,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
+import io.raftmq.store.EntryLostException;
 import io.raftmq.store.RaftGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -123,6 +124,9 @@ public final class BatchReader implements AutoCloseable {
             EntryParts.addStored(parcels, group, parts, () -> !call.caller().isBehind());
             handedOn = true;
             answer(call, header, parts, unsent);
+        } catch (EntryLostException e) {
+            LostBatches.discover(parcels, group);
+            call.fail(Failures.of(ErrorCode.BUSY, "some of the messages are lost; a retry skips them", RETRY_MS));
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
             boolean moved = e instanceof EntryGoneException
                     && parcels.stream().anyMatch(parcel -> parcel.batch().isReference());

@@ -6,6 +6,7 @@ import io.raftmq.broker.metrics.FilterCounters;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
+import io.raftmq.store.EntryLostException;
 import io.raftmq.store.RaftGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,12 +30,14 @@ final class BatchSieve {
         BitSet passing = new BitSet(entry.count());
         ByteBuffer recent = EntryParts.recent(entry, group);
         try {
-            if (recent != null) {
+            if (LostBatches.isKnown(entry, group)) {
+                return passing;
+            } else if (recent != null) {
                 sift(entry, recent, passing);
             } else {
                 siftStored(entry, passing);
             }
-        } catch (MalformedException e) {
+        } catch (MalformedException | EntryLostException e) {
             counters.unreadable.increment();
         }
         counters.examined.add(entry.count());

@@ -11,6 +11,7 @@ import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.EntryLostException;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.RaftGroup;
@@ -162,8 +163,11 @@ final class EntryParts {
         }
     }
 
-    /** A copy of one batch's bytes, checked against its CRC. */
+    /** A copy of one batch's bytes, checked against its CRC; empty if its entry was given up. */
     static ByteBuffer read(Body body, RaftGroup group) throws IOException {
+        if (body.position() >= QueueEntry.LOST_POSITION) {
+            return ByteBuffer.allocate(0);
+        }
         ByteBuffer batch = ByteBuffer.allocate(body.length());
         try (LogSlice slice = group.slice(body.raftIndex())) {
             if (body.position() > slice.length() - body.length()) {
@@ -175,6 +179,8 @@ final class EntryParts {
                     throw new EOFException("the segment ends within entry " + body.raftIndex());
                 }
             }
+        } catch (EntryLostException e) {
+            return ByteBuffer.allocate(0);
         }
         batch.flip();
         if (!isIntact(batch)) {

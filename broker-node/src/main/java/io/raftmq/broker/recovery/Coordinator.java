@@ -1,11 +1,13 @@
 package io.raftmq.broker.recovery;
 
+import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryNode;
 import io.raftmq.client.wire.proto.RecoveryOutcome;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.client.wire.proto.RecoverySurvey;
 import io.raftmq.meta.model.Endpoint;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -47,6 +49,7 @@ public final class Coordinator {
     private final SortedMap<Integer, Survivor> survivors = new TreeMap<>();
     private final SortedMap<Integer, RecoveryStatus> statuses = new TreeMap<>();
     private final Map<Integer, RecoveryException> failures = new HashMap<>();
+    private long repaired;
 
     /**
      * Surveys every node that is not named as lost.
@@ -76,13 +79,19 @@ public final class Coordinator {
         }
     }
 
-    /** What is to be done; changes nothing. */
+    /** How many entries {@link #propose} has copied from one survivor to another. */
+    public long repairedEntries() {
+        return repaired;
+    }
+
+    /** What is to be done. It changes nothing, except that it repairs corrupt entries of which another survivor has a copy. */
     public Proposal propose() {
         Optional<RecoveryPlan> interrupted = interrupted();
         if (interrupted.isPresent()) {
             interrupted.get().getSurvivorsList().forEach(survivor -> requireUnlessLost(survivor.getNodeId()));
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
+        repairGaps();
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -105,9 +114,8 @@ public final class Coordinator {
         }
         nodes.keySet().forEach(this::requireUnlessLost);
         RecoveryPlan plan = Planner.plan(surveys, lost);
-        boolean needed =
-                plan.getGroupsList().stream().anyMatch(group -> group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE)
-                        || statuses.values().stream().anyMatch(RecoveryStatus::hasPending);
+        boolean needed = plan.getGroupsList().stream().anyMatch(Coordinator::needsRecovery)
+                || statuses.values().stream().anyMatch(RecoveryStatus::hasPending);
         if (!needed) {
             throw new RecoveryException(
                     "no recovery is needed: the metadata and every partition have a majority on the nodes "
@@ -115,6 +123,40 @@ public final class Coordinator {
                             + ". Start them, and replace the others as docs/operations/recovery.md describes");
         }
         return new Proposal(plan, Stage.PLANNED);
+    }
+
+    private static boolean needsRecovery(RecoveryGroup group) {
+        return switch (group.getOutcome()) {
+            case RECOVERY_COMPLETE -> group.hasLoss() || group.getCopiedAgainCount() > 0;
+            case RECOVERY_OFFLINE -> group.getGoesOffline();
+            default -> true;
+        };
+    }
+
+    private void repairGaps() {
+        survivors.forEach((node, target) -> survivors.forEach((other, donor) -> {
+            RecoverySurvey survey = surveyOf(node);
+            if (!other.equals(node)
+                    && survey.getClusterId().equals(surveyOf(other).getClusterId())) {
+                long copied = GapRepair.copy(donor, target, survey);
+                if (copied > 0) {
+                    repaired += copied;
+                    statuses.put(node, target.status());
+                }
+            }
+        }));
+    }
+
+    private RecoverySurvey surveyOf(int node) {
+        return Objects.requireNonNull(statuses.get(node)).getSurvey();
+    }
+
+    static void requireRoom(int node, long needed, long room) {
+        if (needed > room) {
+            throw new RecoveryException("the recovery needs room for " + needed + " bytes on node " + node
+                    + ", whose log has room for " + Math.max(0, room)
+                    + ": free disk space there or raise log.max.bytes, and repeat the command");
+        }
     }
 
     /** @param allowEmpty whether partitions without a usable copy may start empty */
@@ -128,6 +170,7 @@ public final class Coordinator {
                 throw new RecoveryException("no survivor has a usable copy of " + empty
                         + " partitions: add --allow-empty to start them empty. Nothing was changed");
             }
+            statuses.forEach((node, status) -> requireRoom(node, status.getNeededBytes(), status.getRoomBytes()));
             survivors.values().forEach(survivor -> survivor.prepare(plan));
         }
         if (proposal.stage() != Stage.DONE) {
@@ -175,6 +218,9 @@ public final class Coordinator {
             if (status.getSurvey().getNodeId() != node) {
                 throw new RecoveryException(
                         address + " is node " + status.getSurvey().getNodeId());
+            }
+            if (status.getSurvey().getSupportedLevel() != FeatureLevel.SUPPORTED) {
+                throw new RecoveryException("it runs another release; use the same one on all survivors");
             }
             survivors.put(node, survivor);
             statuses.put(node, status);

@@ -1,6 +1,7 @@
 package io.raftmq.broker.recovery;
 
 import io.raftmq.client.wire.proto.RecoveryCopy;
+import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoverySurvey;
 import io.raftmq.client.wire.proto.RecoveryTerm;
 import io.raftmq.store.GroupId;
@@ -59,7 +60,20 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
                 .flatMap(certain -> nodes(copy -> isUsable(copy) && contains(copy, certain)).stream()
                         .max(Comparator.comparingLong((Integer node) -> on(node).getLastTerm())
                                 .thenComparingLong(node -> on(node).getLastIndex())
-                                .thenComparing(node -> on(node).getMember())));
+                                .thenComparing(node -> on(node).getMember())
+                                .thenComparingLong(node -> -on(node).getLoss().getUnappliedEntries())));
+    }
+
+    /** Whether a usable copy can follow the source's log without replaying an entry that is given up. */
+    boolean canFollow(int node, int source) {
+        RecoveryCopy log = on(source);
+        long lastLost = log.getGapsList().stream()
+                .mapToLong(RecoveryGap::getLastIndex)
+                .reduce(log.getLastTombstone(), Math::max);
+        return node == source
+                || (log.getLoss().getUnappliedEntries() == 0
+                        && on(node).getLoss().getUnappliedEntries() == 0
+                        && on(node).getAppliedIndex() >= lastLost);
     }
 
     long highestTerm() {

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.raftmq.broker.identity.DataDirectory;
 import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
+import io.raftmq.client.wire.proto.RecoverySurvey;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
@@ -20,6 +23,12 @@ import java.util.stream.Collectors;
 
 /** The survivor whose data directory this process has locked. Not thread-safe. */
 public final class LocalSurvivor implements Survivor {
+    /** Generous bounds for what a recovery writes: in any case, for each group, and for each entry that it gives up. */
+    private static final long BASE_BYTES = 1 << 20;
+
+    private static final long GROUP_BYTES = 4 << 10;
+    private static final long TOMBSTONE_BYTES = 512;
+
     private final DataDirectory directory;
     private final RecoveryFiles files;
     private final StoppedStore store;
@@ -40,7 +49,26 @@ public final class LocalSurvivor implements Survivor {
                 .setStarted(files.isStarted());
         files.pending().ifPresent(status::setPending);
         files.finished().forEach(status::setLast);
-        return status.build();
+        RecoverySurvey survey = status.getSurvey();
+        long needed = BASE_BYTES
+                + store.bytesToFinish()
+                + GROUP_BYTES * Math.max(survey.getCopiesCount(), survey.getPartitionsCount())
+                + TOMBSTONE_BYTES
+                        * survey.getCopiesList().stream()
+                                .mapToLong(copy -> copy.getLoss().getEntries())
+                                .sum();
+        return status.setRoomBytes(store.room()).setNeededBytes(needed).build();
+    }
+
+    @Override
+    public RecoveryEntries read(RecoveryGap gap) {
+        return GapRepair.read(store.gaps(), gap);
+    }
+
+    @Override
+    public void fill(RecoveryEntries entries) {
+        Coordinator.requireRoom(node(), BASE_BYTES + entries.getSerializedSize(), store.room());
+        GapRepair.fill(store.gaps(), entries);
     }
 
     /** The metadata as of the end of this node's log; empty if its copy is unusable. */
@@ -74,11 +102,12 @@ public final class LocalSurvivor implements Survivor {
         }
         beforeWrite.run();
         files.start();
+        store.acceptDamage();
         for (RecoveryGroup group : plan.getGroupsList()) {
             apply(plan, group);
         }
         beforeWrite.run();
-        store.sync();
+        store.finish();
         beforeWrite.run();
         try {
             directory.continueAs(clusterId);
@@ -92,6 +121,15 @@ public final class LocalSurvivor implements Survivor {
     private void apply(RecoveryPlan plan, RecoveryGroup group) {
         GroupId id = new GroupId(group.getTopicUid(), group.getPartition());
         beforeWrite.run();
+        Set<PeerAddress> voters = plan.getSurvivorsList().stream()
+                .filter(survivor -> group.getVotersList().contains(survivor.getNodeId()))
+                .map(survivor -> PeerAddress.parse(survivor.getPeer()))
+                .collect(Collectors.toSet());
+        if (group.getCopiedAgainList().contains(node())) {
+            store.erase(id);
+        } else if (group.getUsableList().contains(node())) {
+            Losses.giveUp(store, id, voters);
+        }
         if (group.getSetAsideList().contains(node())) {
             store.setAside(id);
         } else if (group.getSource() != 0) {
@@ -104,10 +142,7 @@ public final class LocalSurvivor implements Survivor {
                             Surveys.image(store, group.getAfterIndex()),
                             StoppedStore.firstPayloadIndex(group.getAfterIndex()))
                     : List.of(PartitionJumps.entry());
-            Set<PeerAddress> voters = plan.getSurvivorsList().stream()
-                    .filter(survivor -> group.getVotersList().contains(survivor.getNodeId()))
-                    .map(survivor -> PeerAddress.parse(survivor.getPeer()))
-                    .collect(Collectors.toSet());
+
             beforeWrite.run();
             store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);
         }

@@ -47,6 +47,11 @@ final class MetadataEntries {
     private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
         List<MetaRecord> records = new ArrayList<>();
         records.add(NumberJumps.record(image));
+        if (plan.getRaisedLevel() > 0) {
+            MetaRecord.Builder raised = MetaRecord.newBuilder();
+            raised.getFeatureLevelRaisedBuilder().setLevel(plan.getRaisedLevel());
+            records.add(raised.build());
+        }
         // Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
         // the old.
         UUID id = UUID.nameUUIDFromBytes(plan.getClusterId().getBytes(StandardCharsets.UTF_8));
@@ -54,21 +59,15 @@ final class MetadataEntries {
                 .setClusterFormed(ClusterFormed.newBuilder().setClusterId(id.toString()))
                 .build());
         for (RecoveryGroup group : plan.getGroupsList()) {
-            if (group.getSource() != 0 && group.getTopicUid() != GroupId.METADATA.topicUid()) {
-                records.add(MetaRecord.newBuilder()
-                        .setPartitionReported(PartitionReported.newBuilder()
-                                .setUid(group.getTopicUid())
-                                .setPartition(group.getPartition())
-                                .setLeader(group.getSource())
-                                .setTerm(group.getTerm())
-                                .addAllVoters(replicas(group.getVotersList(), image)))
-                        .build());
-                records.add(MetaRecord.newBuilder()
-                        .setPartitionTargeted(PartitionTargeted.newBuilder()
-                                .setUid(group.getTopicUid())
-                                .setPartition(group.getPartition())
-                                .addAllReplicas(replicas(group.getTargetsList(), image)))
-                        .build());
+            if (group.getGoesOffline()) {
+                List<ReplicaValue> none = NodeValues.ofAll(List.of(Replica.OFFLINE));
+                records.addAll(placed(group, Replica.UNKNOWN_NODE, none, none));
+            } else if (group.getSource() != 0 && group.getTopicUid() != GroupId.METADATA.topicUid()) {
+                records.addAll(placed(
+                        group,
+                        group.getSource(),
+                        replicas(group.getVotersList(), image),
+                        replicas(group.getTargetsList(), image)));
             }
         }
         plan.getLostNodesList()
@@ -76,6 +75,25 @@ final class MetadataEntries {
                         .setNodeRemoved(NodeRemoved.newBuilder().setId(node))
                         .build()));
         return records;
+    }
+
+    private static List<MetaRecord> placed(
+            RecoveryGroup group, int leader, List<ReplicaValue> voters, List<ReplicaValue> targets) {
+        return List.of(
+                MetaRecord.newBuilder()
+                        .setPartitionReported(PartitionReported.newBuilder()
+                                .setUid(group.getTopicUid())
+                                .setPartition(group.getPartition())
+                                .setLeader(leader)
+                                .setTerm(group.getTerm())
+                                .addAllVoters(voters))
+                        .build(),
+                MetaRecord.newBuilder()
+                        .setPartitionTargeted(PartitionTargeted.newBuilder()
+                                .setUid(group.getTopicUid())
+                                .setPartition(group.getPartition())
+                                .addAllReplicas(targets))
+                        .build());
     }
 
     private static List<ReplicaValue> replicas(List<Integer> nodes, MetadataImage image) {

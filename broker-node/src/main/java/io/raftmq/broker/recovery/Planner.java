@@ -99,6 +99,10 @@ final class Planner {
                         .addAllSetAside(found.byNode().keySet()));
             }
         });
+        if (metadata.getFeatureLevel() < FeatureLevel.LOST_ENTRIES
+                && surveys.values().stream().anyMatch(Planner::hasGaps)) {
+            plan.setRaisedLevel(FeatureLevel.LOST_ENTRIES);
+        }
         String id = ClusterLineage.successor(
                 metadata.getClusterId(),
                 HexFormat.of().formatHex(Surveys.hash(plan.build()).toByteArray(), 0, SUFFIX_BYTES));
@@ -106,6 +110,10 @@ final class Planner {
             throw new RecoveryException("this cluster was recovered too often: restore a backup into a new cluster");
         }
         return plan.setClusterId(id).build();
+    }
+
+    private static boolean hasGaps(RecoverySurvey survey) {
+        return survey.getCopiesList().stream().anyMatch(RecoveryCopy::hasLoss);
     }
 
     private RecoverySurvivor survivor(RecoverySurvey survey) {
@@ -132,8 +140,10 @@ final class Planner {
                 .setPartition(placement.getPartition())
                 .setTopic(placement.getTopic())
                 .setTerm(Math.max(placement.getTerm(), found.highestTerm()) + PartitionJumps.TERMS);
-        if (placement.getRestoring()) { // its data is in the backup
-            return group.setOutcome(RecoveryOutcome.RECOVERY_OFFLINE).build();
+        if (placement.getRestoring() || placement.getOffline()) { // its data is in the backup
+            return group.setOutcome(RecoveryOutcome.RECOVERY_OFFLINE)
+                    .setGoesOffline(!placement.getOffline())
+                    .build();
         }
         found.source().ifPresentOrElse(source -> continueFrom(source, found, group), () -> startEmpty(found, group));
         if (placement.getTopicUid() != GroupId.METADATA.topicUid()) {
@@ -149,15 +159,33 @@ final class Planner {
         RecoveryCopy log = found.on(source);
         RecoveryCopy certain = found.mostApplied().orElseThrow();
         List<Integer> members = found.nodes(copy -> Copies.isUsable(copy) && copy.getMember());
+        List<Integer> whole = members.stream()
+                .filter(node -> !found.on(node).getMayHaveLostEntries())
+                .toList();
         boolean majority = members.contains(source)
-                && isMajority(members, log.getVotersList())
-                && (log.getOldVotersCount() == 0 || isMajority(members, log.getOldVotersList()));
+                && log.getLoss().getUnappliedEntries() == 0
+                && isMajority(whole, log.getVotersList())
+                && (log.getOldVotersCount() == 0 || isMajority(whole, log.getOldVotersList()));
+        if (log.hasLoss()) {
+            group.setLoss(log.getLoss());
+        }
+        for (int node : found.nodes(Copies::isUsable)) {
+            if (found.canFollow(node, source)) {
+                group.addUsable(node);
+            } else {
+                group.addCopiedAgain(node);
+            }
+        }
         group.setOutcome(majority ? RecoveryOutcome.RECOVERY_COMPLETE : RecoveryOutcome.RECOVERY_UNCERTAIN)
                 .setSource(source)
                 .setAfterIndex(log.getLastIndex())
                 .setCertainEndOffset(certain.getEndOffset())
                 .setCertainTimeMs(certain.getTimeMs())
-                .setLaterEntries(log.getLastIndex() - certain.getAppliedIndex())
+                .setLaterEntries(Math.max(
+                        0,
+                        log.getLastIndex()
+                                - certain.getAppliedIndex()
+                                - log.getLoss().getUnappliedEntries()))
                 .addVoters(source);
         members.stream()
                 .filter(node -> node != source && log.getVotersList().contains(peers.get(node)))
@@ -179,7 +207,7 @@ final class Planner {
                                     .setSource(node)
                                     .addVoters(node);
                         },
-                        () -> group.setOutcome(RecoveryOutcome.RECOVERY_OFFLINE));
+                        () -> group.setOutcome(RecoveryOutcome.RECOVERY_OFFLINE).setGoesOffline(true));
     }
 
     /** As many replicas as before. A lost one's place goes to a voter that the metadata does not list, or stays vacant. */

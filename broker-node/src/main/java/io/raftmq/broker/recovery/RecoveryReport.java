@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryLoss;
 import io.raftmq.client.wire.proto.RecoveryOutcome;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoverySurvivor;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.store.GroupId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A plan as the operator sees it, before it is carried out and afterwards. */
 public final class RecoveryReport {
@@ -23,14 +26,14 @@ public final class RecoveryReport {
 
     private static final Map<RecoveryOutcome, String> MEANINGS = new EnumMap<>(Map.of(
             RecoveryOutcome.RECOVERY_COMPLETE,
-            "a majority survived, so nothing that was acknowledged is lost.",
+            "a majority survived, so nothing that was acknowledged is lost, except what the notes list as LOST.",
             RecoveryOutcome.RECOVERY_UNCERTAIN,
             "everything up to the certain offset and before the certain time is kept. Later sends may be lost and their offsets"
                     + " used again; later acks, commits, transaction decisions and metadata changes may be undone.",
             RecoveryOutcome.RECOVERY_EMPTY,
             "no usable copy survived. The partition starts again at offset 0; this needs --allow-empty.",
             RecoveryOutcome.RECOVERY_OFFLINE,
-            "every survivor's copy is unusable, or a restore was not finished. The partition stays unavailable until its topic is deleted.",
+            "every survivor's copy is unusable, or a restore was not finished. The partition stays unavailable until it is restored from a backup or its topic is deleted.",
             RecoveryOutcome.RECOVERY_FORGOTTEN,
             "the surviving metadata does not know this partition. Its data stays on disk for raftmq dump."));
 
@@ -54,6 +57,16 @@ public final class RecoveryReport {
                     notes(group)));
         }
         outcomes.forEach(outcome -> text.append("%s: %s%n".formatted(outcome(outcome), MEANINGS.get(outcome))));
+        if (plan.getGroupsList().stream().anyMatch(RecoveryGroup::hasLoss)) {
+            text.append(
+                    "LOST: no survivor can read these entries. They are given up, and consumers skip their messages.%n"
+                            .formatted());
+        }
+        if (plan.getRaisedLevel() > 0) {
+            text.append(
+                    "Giving up entries raises the feature level to %d, so older releases can no longer run this cluster.%n"
+                            .formatted(plan.getRaisedLevel()));
+        }
         return text.toString();
     }
 
@@ -61,6 +74,7 @@ public final class RecoveryReport {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         plan.getLostNodesList().forEach(json.putArray("lostNodes")::add);
         survivors(plan).forEach(json.putArray("survivors")::add);
+        json.put("raisedFeatureLevel", plan.getRaisedLevel());
         ArrayNode partitions = json.putArray("partitions");
         for (RecoveryGroup group : plan.getGroupsList()) {
             ObjectNode row = isMetadata(group)
@@ -76,6 +90,15 @@ public final class RecoveryReport {
                     .put("fromNode", group.getSource() == 0 ? -1 : group.getSource())
                     .put("laterEntriesKept", group.getLaterEntries());
             group.getSetAsideList().forEach(row.putArray("setAsideOn")::add);
+            group.getCopiedAgainList().forEach(row.putArray("copiedAgainOn")::add);
+            RecoveryLoss loss = group.getLoss();
+            ArrayNode offsets = row.put("lostEntries", loss.getEntries())
+                    .put("lostUnappliedEntries", loss.getUnappliedEntries())
+                    .put("lostWaitingMessages", loss.getWaitingMessages())
+                    .putArray("lostOffsets");
+            loss.getOffsetsList()
+                    .forEach(range ->
+                            offsets.addObject().put("first", range.getFirst()).put("last", range.getLast()));
         }
         return json;
     }
@@ -98,6 +121,12 @@ public final class RecoveryReport {
 
     private static String notes(RecoveryGroup group) {
         List<String> notes = new ArrayList<>();
+        if (group.hasLoss()) {
+            notes.add(describe(group.getLoss()));
+        }
+        if (group.getCopiedAgainCount() > 0) {
+            notes.add("copied again to nodes " + group.getCopiedAgainList());
+        }
         if (group.getLaterEntries() > 0) {
             notes.add(group.getLaterEntries() + " later log entries are kept");
         }
@@ -105,5 +134,25 @@ public final class RecoveryReport {
             notes.add("set aside on nodes " + group.getSetAsideList());
         }
         return String.join("; ", notes);
+    }
+
+    private static String describe(RecoveryLoss loss) {
+        List<String> parts =
+                new ArrayList<>(List.of("LOST: " + Counts.of(loss.getEntries(), "corrupt entry", "corrupt entries")));
+        if (loss.getOffsetsCount() > 0) {
+            parts.add(loss.getOffsetsList().stream()
+                    .map(range -> range.getFirst() + (range.getLast() > range.getFirst() ? "-" + range.getLast() : ""))
+                    .collect(Collectors.joining(" ", "offsets ", "")));
+        }
+        if (loss.getWaitingMessages() > 0) {
+            parts.add(Counts.of(loss.getWaitingMessages(), "waiting message")
+                    + " (timers, transactions, retries, dead letters)");
+        }
+        if (loss.getUnappliedEntries() > 0) {
+            parts.add(loss.getUnappliedEntries() + " not yet applied and of unknown content");
+        } else if (parts.size() == 1) {
+            parts.add("no retained message");
+        }
+        return String.join(", ", parts);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.recovery;
 
+import com.google.protobuf.Parser;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
@@ -8,6 +9,8 @@ import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.client.wire.proto.RecoverRequest;
 import io.raftmq.client.wire.proto.RecoverResponse;
 import io.raftmq.client.wire.proto.RecoverStep;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.meta.model.Endpoint;
@@ -40,10 +43,23 @@ public final class RemoteSurvivor implements Survivor {
                 PingRequest.getDefaultInstance(),
                 PingResponse.parser(),
                 PING_TIMEOUT));
-        ByteBuffer payload = ask(step(RecoverStep.RECOVER_STATUS), new byte[0]);
+        return unpack(ask(step(RecoverStep.RECOVER_STATUS), new byte[0]), RecoveryStatus.parser());
+    }
+
+    @Override
+    public RecoveryEntries read(RecoveryGap gap) {
+        return unpack(ask(step(RecoverStep.RECOVER_READ), Gzip.pack(gap)), RecoveryEntries.parser());
+    }
+
+    @Override
+    public void fill(RecoveryEntries entries) {
+        ask(step(RecoverStep.RECOVER_FILL), Gzip.pack(entries));
+    }
+
+    private <T> T unpack(ByteBuffer payload, Parser<T> parser) {
         byte[] bytes = new byte[payload.remaining()];
         payload.get(bytes);
-        return Gzip.unpack(bytes, RecoveryStatus.parser(), "the survey from " + address);
+        return Gzip.unpack(bytes, parser, "the response from " + address);
     }
 
     @Override

@@ -14,13 +14,12 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
-import io.raftmq.meta.record.EntryCodec;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.UnreadableRecordException;
-import io.raftmq.meta.state.Changes;
-import io.raftmq.meta.state.ImageStore;
+import io.raftmq.meta.state.MetadataSalvage;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.LogGap;
 import io.raftmq.store.raft.StoppedStore;
 import io.raftmq.store.raft.StoredReplica;
 import java.security.MessageDigest;
@@ -36,7 +35,8 @@ final class Surveys {
         RecoverySurvey.Builder survey = RecoverySurvey.newBuilder()
                 .setNodeId(identity.nodeId())
                 .setDirectory(identity.directory().toString())
-                .setClusterId(identity.clusterId());
+                .setClusterId(identity.clusterId())
+                .setSupportedLevel(FeatureLevel.SUPPORTED);
         for (GroupId id : store.groups()) {
             RecoveryCopy.Builder copy = copy(id, store.replica(id));
             if (Copies.isUsable(copy.build())) {
@@ -56,8 +56,16 @@ final class Surveys {
 
     private static void readState(
             GroupId id, StoppedStore store, RecoveryCopy.Builder copy, RecoverySurvey.Builder survey) {
+        List<LogGap> gaps = store.gaps().of(id);
+        gaps.forEach(gap -> copy.addGaps(GapRepair.describe(id, gap)));
+        copy.setMayHaveLostEntries(store.mayHaveLostEntries(id))
+                .setLastTombstone(store.gaps().lastTombstone(id));
+        if (!gaps.isEmpty()) {
+            copy.setLoss(Losses.of(store, id, gaps, copy.getLastIndex()));
+        }
         if (id.equals(GroupId.METADATA)) {
-            describe(image(store, copy.getLastIndex()), survey);
+            MetadataSalvage metadata = Losses.metadata(store, copy.getLastIndex());
+            describe(metadata.image(), survey.setNextTopicUid(metadata.firstUncertainUid()));
         } else {
             PartitionMachine partition = new PartitionMachine(PartitionLimits.DEFAULT);
             partition.load(store.state(id));
@@ -75,13 +83,7 @@ final class Surveys {
 
     /** The metadata as it will be once this node's log is committed up to {@code lastIndex}. */
     static MetadataImage image(StoppedStore store, long lastIndex) {
-        Changes changes = new Changes(
-                ImageStore.load(store.state(GroupId.METADATA), FeatureLevel.SUPPORTED), FeatureLevel.SUPPORTED);
-        store.unapplied(
-                GroupId.METADATA,
-                lastIndex,
-                (payload, index) -> changes.apply(EntryCodec.decode(payload, index, FeatureLevel.SUPPORTED), index));
-        return changes.image();
+        return Losses.metadata(store, lastIndex).image();
     }
 
     private static RecoveryCopy.Builder copy(GroupId id, StoredReplica replica) {
@@ -105,7 +107,7 @@ final class Surveys {
     }
 
     private static void describe(MetadataImage image, RecoverySurvey.Builder survey) {
-        survey.setFeatureLevel(image.featureLevel()).setNextTopicUid(image.nextTopicUid());
+        survey.setFeatureLevel(image.featureLevel());
         for (Node node : image.nodes().values()) {
             survey.addNodes(RecoveryNode.newBuilder()
                     .setId(node.id())
@@ -122,7 +124,8 @@ final class Surveys {
                             image.topic(partition.id().topicUid()).orElseThrow().name())
                     .setRestoring(
                             image.topic(partition.id().topicUid()).orElseThrow().restoring())
-                    .setTerm(partition.term());
+                    .setTerm(partition.term())
+                    .setOffline(partition.isOffline());
             partition.goal().forEach(replica -> placement.addNodes(replica.node()));
             if (partition.isRebuilding()) {
                 placement.addNodes(Replica.UNKNOWN_NODE);

@@ -9,7 +9,10 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.RecoverRequest;
 import io.raftmq.client.wire.proto.RecoverResponse;
 import io.raftmq.client.wire.proto.RecoverStep;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.store.commitlog.api.LogFullException;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -40,7 +43,7 @@ public final class SurvivorHandler implements ApiHandler {
                         .answer(
                                 RecoverResponse.getDefaultInstance(),
                                 Payload.of(List.of(Unpooled.wrappedBuffer(result))));
-            } catch (RecoveryException e) {
+            } catch (RecoveryException | LogFullException e) {
                 request.call().fail(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
             }
             if (request.header().getStep() == RecoverStep.RECOVER_RELEASE) {
@@ -54,6 +57,10 @@ public final class SurvivorHandler implements ApiHandler {
             case RECOVER_STATUS -> {
                 return Gzip.pack(survivor.status());
             }
+            case RECOVER_READ -> {
+                return Gzip.pack(survivor.read(Gzip.unpack(request.payload(), RecoveryGap.parser(), "the gap")));
+            }
+            case RECOVER_FILL -> survivor.fill(Gzip.unpack(request.payload(), RecoveryEntries.parser(), "the copy"));
             case RECOVER_PREPARE -> survivor.prepare(Gzip.unpack(request.payload(), RecoveryPlan.parser(), "the plan"));
             case RECOVER_APPLY -> survivor.apply(request.header().getClusterId());
             case RECOVER_RELEASE -> survivor.release();

@@ -65,8 +65,14 @@ final class ClusterRoutes {
                 });
         api.change("startScrub", "POST", "/nodes/{node}/scrub", "Starts verifying and repairing a node's files")
                 .with("rate:size", "Bytes read per second; default: the node's scrub.rate")
+                .with("acceptLoss:bool", "Give up corrupt entries that no replica has; their messages are lost")
                 .status(202)
-                .returns("Scrub", in -> scrub(in.admin().startScrub(in.node(), in.byteRate("rate"))));
+                .returns(
+                        "Scrub",
+                        in -> scrub(
+                                in.flag("acceptLoss")
+                                        ? in.admin().startScrubAcceptingLoss(in.node(), in.byteRate("rate"))
+                                        : in.admin().startScrub(in.node(), in.byteRate("rate"))));
         api.observe("getScrub", "/nodes/{node}/scrub", "Shows the last scrub that was requested of a node")
                 .returns(
                         "Scrub",

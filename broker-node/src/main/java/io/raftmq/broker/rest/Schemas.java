@@ -39,7 +39,7 @@ final class Schemas {
                     "node:int finished:bool bytesRead:int entriesRepaired:int unrepaired:int findings:[ScrubFinding]"),
             Map.entry("Diagnosis", "clusterId nodes:int respondingNodes:int partitions:int findings:[Finding]"),
             Map.entry("Finding", "severity check node:int? problem advice"),
-            Map.entry("ScrubFinding", "description repaired:bool"),
+            Map.entry("ScrubFinding", "description repaired:bool givenUp:bool"),
             Map.entry("Client", "node:int protocol address clientId user software groups:[text]"),
             Map.entry(
                     "AuditEntry", "time:time node:int user address clientId action target details outcomeUnknown:bool"),

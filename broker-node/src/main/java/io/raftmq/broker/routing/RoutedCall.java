@@ -140,7 +140,7 @@ final class RoutedCall<T> {
             return leader;
         }
         Partition partition = partition();
-        if (partition == null || partition.replicas().isEmpty()) {
+        if (partition == null || partition.replicas().isEmpty() || partition.isOffline()) {
             return api.nodeId();
         }
         List<Replica> replicas = partition.replicas();

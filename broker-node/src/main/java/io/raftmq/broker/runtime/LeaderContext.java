@@ -20,6 +20,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
+import io.raftmq.broker.read.LostBatches;
 import io.raftmq.broker.read.Parcel;
 import io.raftmq.broker.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
@@ -36,12 +37,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a request works with while this replica leads, for one term. Owned by the partition's loop, and only good for the
  * task it was given to.
  */
 public final class LeaderContext {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderContext.class);
     private static final int RETRY_AT_ONCE_MS = 10;
     private static final int RETRY_DELETED_MS = 50;
     /** By then all members and groups that are in use have committed again, though the cluster may have been off for weeks. */
@@ -326,6 +330,22 @@ public final class LeaderContext {
             parcels.add(portion.isWorthAnExcerpt() ? Parcel.part(batch, portion.slots(), taken) : Parcel.whole(batch));
         }
         services.reader().send(call, header, parcels, group, unsent);
+    }
+
+    /** Whether the batch is known to have been in an entry that was given up. Responses leave it out. */
+    public boolean isLost(QueueEntry batch) {
+        return LostBatches.isKnown(machine.messages().located(batch), group);
+    }
+
+    /** Logs and counts that a consumer group goes past lost messages. */
+    public void skippedLost(String consumerGroup, long firstOffset, long count) {
+        LOG.warn(
+                "group {}: consumer group {} skips offsets {} to {}, which were lost with a corrupt entry",
+                group.id(),
+                consumerGroup,
+                firstOffset,
+                firstOffset + count - 1);
+        services.counters().skipped().add(Map.of(consumerGroup, count));
     }
 
     private List<Parcel> distinct(List<QueueEntry> batches) {

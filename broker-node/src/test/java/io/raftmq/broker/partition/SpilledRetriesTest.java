@@ -261,6 +261,25 @@ class SpilledRetriesTest {
     }
 
     @Test
+    void spilledLeasedAndParkedMessagesBehindRetentionAreOwed() {
+        failEverySecond(100);
+        produce(Collections.nCopies(3, TestBatches.lane(7)));
+        assertThat(offsets(receive(10))).containsExactly(200L);
+        trimEverything();
+        restart();
+
+        List<Long> owed = new ArrayList<>();
+        for (var next = p.machine.owed().next(0);
+                next != null;
+                next = p.machine.owed().next(next.offset() + 1)) {
+            assertThat(next.offset())
+                    .isBetween(next.entry().baseOffset(), next.entry().endOffset() - 1);
+            owed.add(next.offset());
+        }
+        assertThat(owed).hasSize(103).containsAll(range(0, 100, 2)).endsWith(200L, 201L, 202L);
+    }
+
+    @Test
     void aDeletedGroupLeavesNoSpilledRow() {
         failEverySecond(100);
         trimEverything();

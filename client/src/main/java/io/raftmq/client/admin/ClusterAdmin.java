@@ -222,7 +222,12 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public ScrubStatus startScrub(int nodeId, long bytesPerSecond) {
-        return scrubs.start(nodeId, bytesPerSecond);
+        return scrubs.start(nodeId, bytesPerSecond, false);
+    }
+
+    @Override
+    public ScrubStatus startScrubAcceptingLoss(int nodeId, long bytesPerSecond) {
+        return scrubs.start(nodeId, bytesPerSecond, true);
     }
 
     @Override

@@ -14,11 +14,18 @@ final class ScrubCalls {
         this.calls = calls;
     }
 
-    ScrubStatus start(int nodeId, long bytesPerSecond) {
+    ScrubStatus start(int nodeId, long bytesPerSecond, boolean acceptLoss) {
         if (bytesPerSecond < 0) {
             throw new IllegalArgumentException("the scrub rate cannot be negative: " + bytesPerSecond);
         }
-        return status(nodeId, call(ScrubRequest.newBuilder().setStart(true).setBytesPerSecond(bytesPerSecond), nodeId));
+        return status(
+                nodeId,
+                call(
+                        ScrubRequest.newBuilder()
+                                .setStart(true)
+                                .setAcceptLoss(acceptLoss)
+                                .setBytesPerSecond(bytesPerSecond),
+                        nodeId));
     }
 
     Optional<ScrubStatus> status(int nodeId) {
@@ -38,7 +45,8 @@ final class ScrubCalls {
                 answer.getEntriesRepaired(),
                 answer.getUnrepaired(),
                 answer.getFindingsList().stream()
-                        .map(finding -> new ScrubStatus.Finding(finding.getDescription(), finding.getRepaired()))
+                        .map(finding -> new ScrubStatus.Finding(
+                                finding.getDescription(), finding.getRepaired(), finding.getGivenUp()))
                         .toList());
     }
 }

@@ -63,7 +63,12 @@ final class NodeCommand {
                             paramLabel = "SIZE",
                             converter = Units.SizeConverter.class,
                             description = "Read rate per node in bytes/s; default: the node's scrub.rate")
-                    long rate)
+                    long rate,
+            @Option(
+                            names = "--accept-loss",
+                            description =
+                                    "Give up corrupt entries that no replica has. Their messages are lost, and consumers skip them")
+                    boolean acceptLoss)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {
             ScrubRun run = new ScrubRun(
@@ -72,7 +77,7 @@ final class NodeCommand {
                             : client.admin().describeCluster().nodes().stream()
                                     .map(node -> node.id())
                                     .toList());
-            int exit = run.run(client.admin(), rate);
+            int exit = run.run(client.admin(), rate, acceptLoss);
             root.print(run);
             return exit;
         }

@@ -28,9 +28,15 @@ final class ScrubRun implements Shown {
     }
 
     /** Returns the exit code. */
-    int run(Admin admin, long bytesPerSecond) throws InterruptedException {
+    int run(Admin admin, long bytesPerSecond, boolean acceptLoss) throws InterruptedException {
         for (int node : nodes) {
-            attempt(node, () -> results.put(node, admin.startScrub(node, bytesPerSecond)));
+            attempt(
+                    node,
+                    () -> results.put(
+                            node,
+                            acceptLoss
+                                    ? admin.startScrubAcceptingLoss(node, bytesPerSecond)
+                                    : admin.startScrub(node, bytesPerSecond)));
         }
         while (!running().isEmpty()) {
             Thread.sleep(POLL_MILLIS);
@@ -78,8 +84,10 @@ final class ScrubRun implements Shown {
                     + Counts.of(status.entriesRepaired(), "entry", "entries") + " repaired, "
                     + Counts.of(status.unrepaired(), "finding") + " not repaired");
             status.findings()
-                    .forEach(finding -> lines.add(
-                            (finding.repaired() ? "  repaired: " : "  NOT REPAIRED: ") + finding.description()));
+                    .forEach(finding -> lines.add((finding.givenUp()
+                                    ? "  GIVEN UP: "
+                                    : finding.repaired() ? "  repaired: " : "  NOT REPAIRED: ")
+                            + finding.description()));
         }
         errors.forEach((node, why) -> lines.add("node " + node + ": not scrubbed: " + why));
         return String.join("\n", lines);
@@ -104,7 +112,13 @@ final class ScrubRun implements Shown {
                 "unrepaired", status.unrepaired(),
                 "findings",
                         status.findings().stream()
-                                .map(each -> Json.map("description", each.description(), "repaired", each.repaired()))
+                                .map(each -> Json.map(
+                                        "description",
+                                        each.description(),
+                                        "repaired",
+                                        each.repaired(),
+                                        "givenUp",
+                                        each.givenUp()))
                                 .toList());
     }
 }

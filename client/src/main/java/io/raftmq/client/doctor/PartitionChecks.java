@@ -25,6 +25,7 @@ final class PartitionChecks {
     private final Set<Integer> up;
     private final Map<Id, LedPartition> led = new HashMap<>();
     private final Set<Replica> quarantined = new HashSet<>();
+    private final List<String> offline = new ArrayList<>();
     private final List<String> withoutQuorum = new ArrayList<>();
     private final List<String> withoutLeader = new ArrayList<>();
     private final List<String> underReplicated = new ArrayList<>();
@@ -54,6 +55,13 @@ final class PartitionChecks {
             if (topic.getSettings().getReplicationFactor() < SAFE_REPLICAS) {
                 fewReplicas.add(topic.getName());
             }
+        }
+        if (!offline.isEmpty()) {
+            findings.add(
+                    CRITICAL,
+                    "partition-quorum",
+                    "partitions that a recovery left offline: " + some(offline),
+                    "Restore them from a backup, or delete their topics." + see("lost-majority"));
         }
         if (!withoutQuorum.isEmpty()) {
             findings.add(
@@ -95,7 +103,9 @@ final class PartitionChecks {
         long healthy = partition.getReplicasList().stream()
                 .filter(node -> up.contains(node) && !quarantined.contains(new Replica(id, node)))
                 .count();
-        if (healthy * 2 <= partition.getReplicasCount()) {
+        if (partition.getReplicasList().equals(List.of(-1))) {
+            offline.add(name);
+        } else if (healthy * 2 <= partition.getReplicasCount()) {
             withoutQuorum.add(name);
         } else if (!reported && !up.contains(partition.getLeader())) {
             withoutLeader.add(name);

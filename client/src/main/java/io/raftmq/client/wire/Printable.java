@@ -22,8 +22,15 @@ public final class Printable {
     }
 
     private static String escape(String text, boolean keepLayout) {
-        StringBuilder out = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
+        int plain = 0;
+        while (plain < text.length() && !isControl(text.charAt(plain))) {
+            plain++;
+        }
+        if (plain == text.length()) {
+            return text;
+        }
+        StringBuilder out = new StringBuilder(text.length()).append(text, 0, plain);
+        for (int i = plain; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!isControl(c) || (keepLayout && (c == '\n' || c == '\t'))) {
                 out.append(c);

@@ -51,6 +51,11 @@ public record Partition(
         return targets.isEmpty() ? replicas : targets;
     }
 
+    /** Whether a recovery left it without any replica. No node runs it, and it cannot be moved. */
+    public boolean isOffline() {
+        return replicas.contains(Replica.OFFLINE);
+    }
+
     /** Whether a move is in progress. */
     public boolean moving() {
         return !targets.isEmpty();

@@ -12,6 +12,9 @@ public record Replica(int node, PeerAddress peer) {
     /** Stands for the id of a node that is not in the cluster. */
     public static final int UNKNOWN_NODE = -1;
 
+    /** Stands for all replicas of a partition of which a recovery found no usable copy. */
+    public static final Replica OFFLINE = new Replica(UNKNOWN_NODE, new PeerAddress("(offline)", 1, 0));
+
     private static final String VACANT = "(vacant)";
 
     /** A target that stands for a replica lost in a recovery, until a node is found for it. {@code slot} tells them apart. */

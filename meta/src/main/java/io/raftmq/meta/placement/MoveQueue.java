@@ -58,7 +58,7 @@ public final class MoveQueue {
     /** The entry stays until the factor is reached: a move may be given up, or the factor changed again. */
     private void resize(QueuedMove move, Partition partition) {
         int factor = image.topic(move.id().topicUid()).orElseThrow().config().replicationFactor();
-        if (partition.replicas().size() == factor) {
+        if (partition.replicas().size() == factor || partition.isOffline()) {
             round.dequeued().add(move.id());
             return;
         } else if (moving >= move.maxConcurrent() || !Repair.proceeds(image, partition)) {

@@ -68,7 +68,7 @@ public final class Repair {
         int underway = 0;
         Set<Replica> staying = staying(image);
         for (Partition partition : image.partitions().values()) {
-            if (!partition.moving() && staying.containsAll(partition.replicas())) {
+            if (partition.isOffline() || (!partition.moving() && staying.containsAll(partition.replicas()))) {
                 continue;
             }
             if (partition.goal().stream().anyMatch(replica -> isLost(image, replica))) {
@@ -160,11 +160,16 @@ public final class Repair {
                 .filter(partition -> partition.replicas().stream()
                                 .anyMatch(replica -> replica.node() == node && isLost(image, replica))
                         && partition.goal().stream().anyMatch(replica -> replica.node() == node))
-                .filter(partition -> partition.replicas().stream()
-                                .filter(replica -> !isLost(image, replica))
-                                .count()
-                        > partition.replicas().size() / 2)
+                .filter(partition -> !hasLostMajority(image, partition))
                 .count();
+    }
+
+    /** Whether so many voters' data directories are gone that the partition cannot elect a leader, whichever nodes run. */
+    public static boolean hasLostMajority(MetadataImage image, Partition partition) {
+        return partition.replicas().stream()
+                        .filter(replica -> !isLost(image, replica))
+                        .count()
+                <= partition.replicas().size() / 2;
     }
 
     private static void add(List<Move> moves, Partition partition, List<Replica> targets) {

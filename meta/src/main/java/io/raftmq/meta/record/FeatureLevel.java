@@ -46,6 +46,9 @@ public final class FeatureLevel {
     /** From here on a cluster can continue from an earlier point of its history, and skip the numbers given out since. */
     public static final int RECOVERY = 3;
 
+    /** From here on a corrupt entry that no replica has can be given up. */
+    public static final int LOST_ENTRIES = 4;
+
     /** From here on node settings can be overridden, and partition moves queued. */
     public static final int LIVE_CHANGES = 3;
 

@@ -82,6 +82,9 @@ final class MoveQueueRules {
         Placer placer = new Placer(image, reports);
         MovesQueued.Builder change = MovesQueued.newBuilder();
         for (Partition partition : image.partitionsOf(topic)) {
+            if (partition.isOffline()) {
+                continue;
+            }
             if (partition.goal().size() < factor
                     && !partition.isRebuilding()
                     && placer.grow(partition, factor).isEmpty()) {

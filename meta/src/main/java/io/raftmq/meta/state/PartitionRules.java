@@ -49,6 +49,12 @@ final class PartitionRules {
         Bounds.range("the number of replicas", request.getReplicasCount(), 0, TopicConfig.MAX_REPLICATION);
         Partition partition =
                 image.partition(topic.group(request.getPartition())).orElseThrow();
+        if (partition.isOffline()) {
+            throw new MetaException(
+                    ErrorCode.INVALID_PLACEMENT,
+                    "partition " + request.getPartition() + " of topic " + topic.name()
+                            + " is offline and has no replica to copy; restore it from a backup");
+        }
         List<Replica> targets = request.getReplicasList().stream()
                 .map(id -> target(image, partition, id))
                 .toList();

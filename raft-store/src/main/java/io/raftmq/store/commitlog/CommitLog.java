@@ -168,6 +168,11 @@ public final class CommitLog implements AutoCloseable {
         return repair;
     }
 
+    /** For a recovery, while no group runs. */
+    public LogSalvage newSalvage() {
+        return new LogSalvage(this, parts, threads);
+    }
+
     /** Verifies the log's files. */
     public LogScrub scrub() {
         return scrub;

@@ -25,6 +25,7 @@ import io.raftmq.store.commitlog.write.VoteFile;
 import io.raftmq.store.commitlog.write.WriteBuffer;
 import io.raftmq.store.commitlog.write.ZeroesAhead;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ record LogAssembly(
         RecordReader reader,
         Relocation relocation,
         Reclaimer reclaimer,
-        LogCounters counters) {
+        LogCounters counters,
+        List<String> unreadableSegments) {
     private static final int BUFFER_BYTES = 4 << 20;
     /** Batch numbers continue well above what was ever written, cut batches included. */
     private static final long BATCH_NUMBER_GAP = 1 << 16;
@@ -82,7 +84,18 @@ record LogAssembly(
         ReclaimPressure pressure = new ReclaimPressure(options.relocateShare(), files::bytes, writer::left);
         LogCore core = new LogCore(writer, reclaimer, votes, pressure, faults);
         return new LogAssembly(
-                options, disk, files, groups, writer, core, votes, reader, relocation, reclaimer, counters);
+                options,
+                disk,
+                files,
+                groups,
+                writer,
+                core,
+                votes,
+                reader,
+                relocation,
+                reclaimer,
+                counters,
+                found.unreadable());
     }
 
     private static SegmentAppender fresh(Segment segment, WriteBuffer out, CommitLogOptions options) {

@@ -4,6 +4,7 @@ import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.commitlog.index.EntryPlace;
 import io.raftmq.store.commitlog.index.Extent;
@@ -16,9 +17,9 @@ import io.raftmq.store.commitlog.segment.Segment;
 import io.raftmq.store.commitlog.write.ExclusiveTask;
 import io.raftmq.store.commitlog.write.Submitter;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * Replaces corrupt entries. Nothing is overwritten in place: the good copy goes to the cold stream, as a relocated entry does, and
@@ -64,7 +65,7 @@ public final class LogRepair {
     /**
      * Stores {@code record} in place of the entry with the same index and term, durably. Does nothing if there is none any more.
      *
-     * @throws IllegalArgumentException if the stored record's header is intact and describes other data
+     * @throws IllegalArgumentException if the stored record's header is intact and describes other data, unless this is a tombstone
      * @throws LogFullException if the disk has no room
      */
     public void replace(GroupId group, LogRecord record) {
@@ -73,15 +74,17 @@ public final class LogRepair {
             return;
         }
         RecordHeader stored = parts.reader().header(index, record.index());
-        if (stored != null && stored.term() == record.term() && !describes(stored, record)) {
+        if (stored != null
+                && stored.term() == record.term()
+                && !describes(stored, record)
+                && !Tombstone.is(record.payload())) {
             throw new IllegalArgumentException("the copy does not match the checksum that this node stored");
         }
         writer.run(new ExclusiveTask("rewriting a corrupt entry", () -> {
             EntryPlace place = index.find(record.index());
             if (place != null && place.term() == record.term()) {
                 abandon(place.segment());
-                parts.relocation()
-                        .replace(index, place.segment(), record, parts.writer().settledPosition());
+                parts.relocation().put(index, List.of(record), parts.writer().settledPosition());
             }
         }));
     }
@@ -102,10 +105,15 @@ public final class LogRepair {
      * win over a copy that was made while the segment was being written.
      */
     private void abandon(Segment segment) throws IOException {
-        parts.writer().close(segment);
-        parts.relocation().close(segment, parts.writer().settledPosition());
+        close(segment);
         segment.markCorrupt();
         parts.reclaimer().retryStuck();
+    }
+
+    /** To be called by the log's writer. */
+    void close(Segment segment) throws IOException {
+        parts.writer().close(segment);
+        parts.relocation().close(segment, parts.writer().settledPosition());
     }
 
     /** Whether recovery found the group damaged, but nothing worse than corrupt entries whose index and term are known. */
@@ -126,20 +134,18 @@ public final class LogRepair {
         GroupIndex index = parts.groups().find(group);
         for (Segment segment : parts.files().all()) {
             if (index != null && segment.hadCorruptEntries()) {
-                readAll(index, segment, bytes -> {}, entry -> {});
+                readAll(index, segment, record -> {}, entry -> {});
             }
         }
     }
 
-    /** Reads a group's live entries in a segment; tells of the bytes of the intact ones, and of the corrupt ones. */
-    void readAll(GroupIndex index, Segment segment, LongConsumer bytesRead, Consumer<CorruptEntry> corrupt) {
+    /** Reads a group's live entries in a segment; tells of the intact ones, and of the corrupt ones. */
+    void readAll(GroupIndex index, Segment segment, Consumer<LogRecord> intact, Consumer<CorruptEntry> corrupt) {
         for (Extent extent : index.extentsIn(segment)) {
             for (long at = extent.first; at <= extent.last; at++) {
                 CorruptEntry entry = new CorruptEntry(index.group(), at, extent.term);
                 try {
-                    read(entry)
-                            .ifPresent(record -> bytesRead.accept(
-                                    RecordHeader.size(record.payload().remaining())));
+                    read(entry).ifPresent(intact);
                 } catch (DamagedEntryException e) {
                     corrupt.accept(entry);
                 }

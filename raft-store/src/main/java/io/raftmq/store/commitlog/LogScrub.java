@@ -189,7 +189,12 @@ public final class LogScrub {
         String name = "segment " + Segment.name(segment.start());
         long[] lost = new long[1];
         for (GroupIndex index : parts.groups().all()) {
-            repair.readAll(index, segment, pass.bytesRead, entry -> lost[0] += pass.repairEntry.test(entry) ? 0 : 1);
+            repair.readAll(
+                    index,
+                    segment,
+                    record -> pass.bytesRead.accept(
+                            RecordHeader.size(record.payload().remaining())),
+                    entry -> lost[0] += pass.repairEntry.test(entry) ? 0 : 1);
         }
         if (lost[0] > 0) {
             pass.found.accept(

@@ -3,6 +3,7 @@ package io.raftmq.store.commitlog;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.commitlog.disk.ReadOnlyFile;
 import io.raftmq.store.commitlog.segment.Checksums;
@@ -46,8 +47,8 @@ public final class OfflineLog implements AutoCloseable {
     }
 
     /**
-     * @param isData false for Raft's own entries
-     * @param intact whether the payload's checksum matches
+     * @param isData false for Raft's own entries, and the store's empty ones
+     * @param intact whether the payload's checksum matches, and it is no tombstone
      */
     public record Entry(long index, long term, boolean isData, boolean intact, ByteBuffer payload) {}
 
@@ -228,9 +229,13 @@ public final class OfflineLog implements AutoCloseable {
         } catch (IOException unreadable) {
             return null;
         }
-        boolean intact = Checksums.of(payload.flip()) == position.crc();
+        boolean intact = Checksums.of(payload.flip()) == position.crc() && !Tombstone.is(payload);
         return new Entry(
-                index, position.term(), KindCode.kind(position.kind()) == LogRecord.Kind.DATA, intact, payload);
+                index,
+                position.term(),
+                KindCode.kind(position.kind()) == LogRecord.Kind.DATA && payload.hasRemaining(),
+                intact,
+                payload);
     }
 
     private ReadOnlyFile file(long start) throws IOException {

@@ -35,6 +35,7 @@ final class Recovery {
     private final SegmentFiles files;
     private final Groups groups;
     private final Sealer sealer;
+    private final List<String> unreadable = new ArrayList<>();
     private long maxBatch;
 
     Recovery(SegmentFiles files, Groups groups, Sealer sealer) {
@@ -46,8 +47,11 @@ final class Recovery {
     /** A segment that was not finished: the stream goes on in it. */
     record Tail(Segment segment, ScanResult scan) {}
 
-    /** @param maxBatch the highest batch number met */
-    record Result(@Nullable Tail main, @Nullable Tail cold, long maxBatch) {}
+    /**
+     * @param maxBatch the highest batch number met
+     * @param unreadable the segment files whose header is corrupt
+     */
+    record Result(@Nullable Tail main, @Nullable Tail cold, long maxBatch, List<String> unreadable) {}
 
     Result run() throws IOException {
         Set<String> names = new TreeSet<>(files.disk().list());
@@ -68,7 +72,7 @@ final class Recovery {
         Tail mainTail = load(main, names, loadedMain);
         Tail coldTail = load(cold, names, loadedCold);
         putTogether(loadedMain, loadedCold);
-        return new Result(mainTail, coldTail, maxBatch);
+        return new Result(mainTail, coldTail, maxBatch, unreadable);
     }
 
     private static String logOf(String index) {
@@ -92,6 +96,7 @@ final class Recovery {
             if (neverUsed) {
                 files.disk().delete(name);
             } else {
+                unreadable.add(name);
                 groups.damage("the header of " + name
                         + " is corrupt, and the groups whose entries it holds cannot be determined");
             }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * The configurations in a group's log by index, so that a restart finds them without reading the log. They are noted
@@ -31,6 +32,12 @@ final class ConfigurationHistory {
 
     /** Loads what was noted, drops what the log does not confirm, and reads the log where notes may be missing. */
     static ConfigurationHistory load(StateStore store, GroupId group, GroupLog log, SnapshotMark mark) {
+        return load(store, group, log, mark, index -> true);
+    }
+
+    /** The same, of the entries that can be read. */
+    static ConfigurationHistory load(
+            StateStore store, GroupId group, GroupLog log, SnapshotMark mark, LongPredicate readable) {
         ConfigurationHistory history = new ConfigurationHistory(store, group);
         store.readLocal(group, LocalKinds.CONFIGURATION, (index, value) -> {
             GroupConfiguration noted = ConfigurationCodec.decode(ByteBuffer.wrap(value));
@@ -44,7 +51,7 @@ final class ConfigurationHistory {
         history.noteLast();
         long applied = store.group(group).appliedIndex();
         boolean noted = applied > mark.importedUpTo() && history.at(applied).isPresent();
-        history.read(log, noted ? Math.max(applied + 1, log.firstIndex()) : log.firstIndex());
+        history.read(log, noted ? Math.max(applied + 1, log.firstIndex()) : log.firstIndex(), readable);
         return history;
     }
 
@@ -52,10 +59,10 @@ final class ConfigurationHistory {
      * Notes what the log holds from there on once more: what was noted when it was appended went with the process if the state
      * was not flushed since, and a later flush must not say that it has applied them, and not have them.
      */
-    private void read(GroupLog log, long from) {
+    private void read(GroupLog log, long from, LongPredicate readable) {
         List<GroupConfiguration> found = new ArrayList<>();
         for (long index = from; index <= log.lastIndex(); index++) {
-            if (log.kind(index) == LogRecord.Kind.CONFIGURATION) {
+            if (readable.test(index) && log.kind(index) == LogRecord.Kind.CONFIGURATION) {
                 found.add(ConfigurationCodec.decode(log.read(index).payload()));
             }
         }

@@ -4,6 +4,7 @@ import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.LogRepair;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.transport.PeerRequests;
@@ -125,7 +126,7 @@ final class EntryFetch {
         Status status;
         try {
             LogRecord record = log.read(entry).orElse(null);
-            if (record != null) {
+            if (record != null && !Tombstone.is(record.payload())) {
                 return ByteBuffer.allocate(
                                 RESPONSE_HEAD_BYTES + record.payload().remaining())
                         .put((byte) STATUSES.indexOf(Status.FOUND))
@@ -134,7 +135,9 @@ final class EntryFetch {
                         .put(record.payload().duplicate())
                         .flip();
             }
-            status = entry.index() < log.firstIndex(group) ? Status.TRIMMED : Status.MISSING;
+            status = record != null
+                    ? Status.CORRUPT
+                    : entry.index() < log.firstIndex(group) ? Status.TRIMMED : Status.MISSING;
         } catch (DamagedEntryException e) {
             status = Status.CORRUPT;
         }

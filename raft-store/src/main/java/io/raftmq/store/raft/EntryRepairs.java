@@ -113,6 +113,11 @@ final class EntryRepairs implements AutoCloseable {
         return reasons;
     }
 
+    /** The entry has been replaced by other means. */
+    synchronized void forget(CorruptEntry entry) {
+        tracked.remove(entry);
+    }
+
     synchronized boolean hasFailed(CorruptEntry entry) {
         Tracked state = tracked.get(entry);
         return state != null && state.failure != null;

@@ -56,7 +56,7 @@ public final class GroupHost implements AutoCloseable {
 
     private GroupHost(HostResources resources) {
         this.resources = resources;
-        this.scrubber = new Scrubber(resources);
+        this.scrubber = new Scrubber(resources, groups);
         this.diskWatchdog = new DiskWatchdog(resources, groups.values());
         this.stateChecks = StateCheckService.open(resources, groups);
         this.housekeeping = new Housekeeping(

@@ -11,8 +11,10 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftmq.store.CommittedEntry;
+import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.api.GroupLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,6 +193,10 @@ final class GroupStateMachine extends StateMachineAdapter {
                     replayed.increment();
                 }
                 if (!resume.covers(each.index(), each.term())) {
+                    if (Tombstone.is(each.payload())) {
+                        throw new DamagedEntryException(
+                                "entry " + each.index() + " was given up before this replica had applied it");
+                    }
                     entries.add(each.handedOver());
                 }
             }

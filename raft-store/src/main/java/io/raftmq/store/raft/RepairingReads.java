@@ -57,23 +57,22 @@ final class RepairingReads {
     }
 
     /**
-     * Lets a replica start whose log recovery found with corrupt entries and no other damage, if it has peers to repair them from.
-     * Otherwise it stays damaged.
+     * Lets a replica start whose log recovery found with corrupt entries and no other damage, unless they may hide a membership
+     * change.
      */
     static boolean admit(HostResources host, GroupId id) {
         if (!host.commitLog().repair().isRepairable(id)) {
             return false;
         }
         try {
-            boolean hasPeers = ConfigurationHistory.load(
+            boolean knowsMembers = ConfigurationHistory.load(
                             host.state(), id, host.commitLog().group(id), SnapshotMark.read(host.state(), id))
                     .latest()
-                    .map(latest -> !peersIn(latest.toMembership(), host).isEmpty())
-                    .orElse(false);
-            if (hasPeers) {
+                    .isPresent();
+            if (knowsMembers) {
                 host.commitLog().repair().admit(id);
             }
-            return hasPeers;
+            return knowsMembers;
         } catch (DamagedEntryException | IllegalArgumentException membersUnknown) {
             return false;
         }
@@ -195,11 +194,8 @@ final class RepairingReads {
         return new CorruptEntry(group.id(), index, log.term(index));
     }
 
-    private Set<PeerAddress> peers() {
-        return peersIn(members.get(), host);
-    }
-
-    private static Set<PeerAddress> peersIn(Membership membership, HostResources host) {
+    Set<PeerAddress> peers() {
+        Membership membership = members.get();
         Set<PeerAddress> others = new HashSet<>(membership.voters());
         others.addAll(membership.learners());
         others.remove(host.options().self());

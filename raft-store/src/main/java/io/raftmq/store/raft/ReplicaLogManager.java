@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import io.raftmq.store.transport.JraftPatches;
+import io.raftmq.store.transport.ReplicatorReads;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
@@ -42,6 +43,7 @@ final class ReplicaLogManager extends LogManagerImpl {
     private final Candidacy candidacy;
     private final LongConsumer evicting;
     private final BooleanSupplier replayWaits;
+    private final BooleanSupplier trimmed;
     private final SegmentList<LogEntry> cache;
     private final Lock writeLock;
 
@@ -66,6 +68,7 @@ final class ReplicaLogManager extends LogManagerImpl {
     /**
      * @param evicting told the last index of entries that are about to be evicted: applying them will read the disk
      * @param replayWaits whether the state machine waits for a repair, and so makes no room
+     * @param trimmed whether any entry has been trimmed
      */
     @SuppressWarnings("unchecked")
     ReplicaLogManager(
@@ -74,13 +77,15 @@ final class ReplicaLogManager extends LogManagerImpl {
             DivergenceCheck divergence,
             Candidacy candidacy,
             LongConsumer evicting,
-            BooleanSupplier replayWaits) {
+            BooleanSupplier replayWaits,
+            BooleanSupplier trimmed) {
         this.node = node;
         this.budget = budget;
         this.divergence = divergence;
         this.candidacy = candidacy;
         this.evicting = evicting;
         this.replayWaits = replayWaits;
+        this.trimmed = trimmed;
         try {
             this.cache = (SegmentList<LogEntry>) CACHE.get(this);
             this.writeLock = (Lock) WRITE_LOCK.get(this);
@@ -131,6 +136,17 @@ final class ReplicaLogManager extends LogManagerImpl {
             return 0;
         }
         return super.getLastLogIndex();
+    }
+
+    /** JRaft cannot drop just the first entry. It is hidden instead, so that an empty follower gets a snapshot after any trim. */
+    @Override
+    public long getFirstLogIndex() {
+        return Math.max(super.getFirstLogIndex(), trimmed.getAsBoolean() ? 2 : 1);
+    }
+
+    @Override
+    public @Nullable LogEntry getEntry(long index) {
+        return index == 1 && trimmed.getAsBoolean() && ReplicatorReads.isReading() ? null : super.getEntry(index);
     }
 
     @Override

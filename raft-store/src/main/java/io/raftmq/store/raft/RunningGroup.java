@@ -45,6 +45,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final RocksGroupState state;
     private final GroupView log;
     private final RepairingReads reads;
+    private final LostEntries lost;
     private final GroupLogStorage storage;
     private final GroupSnapshots snapshots;
     private final ConfigurationHistory history;
@@ -108,6 +109,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 host.pool(),
                 whereabouts);
         this.reads = new RepairingReads(host, this, log, this::latestMembership, this::transferToHolder);
+        this.lost = new LostEntries(host, this, log, history, reads);
         this.storage = new GroupLogStorage(this, log, reads, history);
         this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
         JournalVotes votes = new JournalVotes(
@@ -118,7 +120,13 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 new DivergenceCheck(state, () -> snapshots.mark().importedUpTo(), votes::getTerm, this::diverged);
         this.candidacy = new Candidacy(Peers.toJraft(self), admission, history, membership, this::configurationChanged);
         this.logManager = new ReplicaLogManager(
-                node, host.logCache(), divergence, candidacy, whereabouts::evicted, reads::replayWaits);
+                node,
+                host.logCache(),
+                divergence,
+                candidacy,
+                whereabouts::evicted,
+                reads::replayWaits,
+                () -> snapshots.mark().index() > 0);
         GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,
@@ -239,7 +247,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (index < firstIndex()) {
             throw new EntryGoneException(id() + ": entry " + index + " was trimmed, the first is " + firstIndex());
         }
-        return reads.slice(index);
+        return lost.slice(index);
+    }
+
+    @Override
+    public boolean isLost(long index) {
+        return lost.isKnown(index);
+    }
+
+    LostEntries lostEntries() {
+        return lost;
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.CorruptEntry;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
 import io.raftmq.store.commitlog.LogScrub;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ final class ScrubPass {
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private final long repairedBefore;
     private volatile long bytesPerSecond;
+    private volatile Map<GroupId, HostedGroup> mayGiveUp = Map.of();
     private long dueNanos = System.nanoTime();
 
     private final List<ScrubFinding> findings = new ArrayList<>();
@@ -52,6 +55,11 @@ final class ScrubPass {
 
     void rate(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
+    }
+
+    /** Has the pass give up those entries of these groups that no replica has. To be called before it runs. */
+    void acceptLossIn(Map<GroupId, HostedGroup> groups) {
+        mayGiveUp = groups;
     }
 
     void cancel() {
@@ -100,7 +108,13 @@ final class ScrubPass {
 
     private boolean repair(CorruptEntry entry) {
         pace(0);
-        String failure = host.repairs().repair(entry).join().failure();
+        EntryRepairs.Outcome outcome = host.repairs().repair(entry).join();
+        String failure = outcome.failure();
+        if (failure != null && mayGiveUp.get(entry.group()) instanceof RunningGroup group && group.inAction()) {
+            ScrubFinding finding = group.lostEntries().giveUp(entry, outcome);
+            found(finding);
+            return finding.repaired();
+        }
         String what = failure == null ? " was corrupt and has been repaired" : " is corrupt: " + failure;
         note(new ScrubFinding(entry + what, failure == null));
         return failure == null;

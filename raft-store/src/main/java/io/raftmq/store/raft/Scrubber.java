@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.CorruptEntry;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class Scrubber {
     private static final long CHECK_MILLIS = 1_000;
 
     private final HostResources host;
+    private final Map<GroupId, HostedGroup> groups;
     private final Path file;
     private final ScheduledThreadPoolExecutor thread;
     private final LongAdder bytesRead = new LongAdder();
@@ -34,12 +36,14 @@ public final class Scrubber {
 
     private @Nullable ScrubPass current;
     private @Nullable ScrubPass lastRequested;
+    private boolean lastAcceptsLoss;
     private long passes;
     private long scheduledRate;
     private long lastAttemptNanos = System.nanoTime();
     private boolean closed;
 
-    Scrubber(HostResources host) {
+    Scrubber(HostResources host, Map<GroupId, HostedGroup> groups) {
+        this.groups = groups;
         this.host = host;
         this.file = host.options().directory().resolve("scrub");
         this.progress = ScrubProgress.read(file).orElse(new ScrubProgress(false, System.currentTimeMillis(), 0));
@@ -74,18 +78,24 @@ public final class Scrubber {
      *
      * @throws IllegalStateException if the store is closed
      */
-    public synchronized ScrubReport request(long bytesPerSecond) {
+    public ScrubReport request(long bytesPerSecond) {
+        return request(bytesPerSecond, false);
+    }
+
+    /** The same; with {@code acceptLoss} it gives up entries that no replica has. A running pass that differs in this is replaced. */
+    public synchronized ScrubReport request(long bytesPerSecond, boolean acceptLoss) {
         requirePositive(bytesPerSecond);
         if (closed) {
             throw new IllegalStateException("the store is closed");
         }
-        if (current != null && current.isRequested()) {
+        if (current != null && current.isRequested() && acceptLoss == lastAcceptsLoss) {
             current.rate(bytesPerSecond);
             return current.report();
         }
         if (current != null) {
             current.cancel();
         }
+        lastAcceptsLoss = acceptLoss;
         lastRequested = begin(true, bytesPerSecond, 0);
         return lastRequested.report();
     }
@@ -138,6 +148,9 @@ public final class Scrubber {
 
     private ScrubPass begin(boolean requested, long bytesPerSecond, long resumeAt) {
         ScrubPass pass = new ScrubPass(host, ++passes, requested, bytesPerSecond, bytesRead);
+        if (requested && lastAcceptsLoss) {
+            pass.acceptLossIn(groups);
+        }
         current = pass;
         thread.execute(() -> run(pass, resumeAt));
         return pass;

@@ -24,6 +24,18 @@ final class StartCheck {
 
     /** Why state, mark and log contradict each other, if they do. */
     static Optional<String> contradiction(RocksGroupState state, SnapshotMark mark, GroupLog log) {
+        return hasLostEnd(state, mark, log)
+                ? Optional.of("the state holds entry " + state.appliedIndex() + ", but the log ends at "
+                        + log.lastIndex() + ": the log lost entries")
+                : unusableState(state, mark, log);
+    }
+
+    static boolean hasLostEnd(RocksGroupState state, SnapshotMark mark, GroupLog log) {
+        return state.appliedIndex() > Math.max(log.lastIndex(), Math.max(mark.importedUpTo(), mark.index()));
+    }
+
+    /** The contradictions that lost entries do not explain. */
+    static Optional<String> unusableState(RocksGroupState state, SnapshotMark mark, GroupLog log) {
         long applied = state.appliedIndex();
         if (applied < mark.index()) {
             return Optional.of("the state ends at " + applied + ", but the log was let go of up to " + mark.index());
@@ -31,10 +43,6 @@ final class StartCheck {
         if (mark.index() < log.firstIndex() - 1) {
             return Optional.of("the log begins at " + log.firstIndex() + ", but the state knows only of a trim to "
                     + mark.index() + ": the state was lost");
-        }
-        if (applied > log.lastIndex() && applied > mark.importedUpTo() && applied > mark.index()) {
-            return Optional.of("the state holds entry " + applied + ", but the log ends at " + log.lastIndex()
-                    + ": the log lost entries");
         }
         long termInLog = log.term(applied);
         if (termInLog != 0 && termInLog != state.appliedTerm()) {

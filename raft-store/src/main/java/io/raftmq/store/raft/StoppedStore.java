@@ -5,7 +5,10 @@ import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupState;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.StateBatch;
+import io.raftmq.store.StateWriter;
 import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.LogSalvage;
 import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.state.StateStore;
@@ -20,24 +23,30 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
  * A node's store while none of its groups runs, for a recovery from a lost majority. Its changes bypass Raft: they are safe only
- * if the replicas that do not get them can never talk to those that do. Each can be repeated, and is durable after {@link #sync}.
+ * if the replicas that do not get them can never talk to those that do. Each can be repeated, and is durable after {@link #finish}.
  * Not thread-safe.
  */
 public final class StoppedStore implements AutoCloseable {
     private final CommitLog commitLog;
     private final StateStore state;
+    private final LogSalvage salvage;
+    private final LogGaps gaps;
 
     private StoppedStore(CommitLog commitLog, StateStore state) {
         this.commitLog = commitLog;
         this.state = state;
+        this.salvage = commitLog.newSalvage();
+        this.gaps = new LogGaps(commitLog, salvage, state);
     }
 
-    /** Does what a node's start does to the files: cuts a torn write, and finishes erasures that a crash interrupted. */
+    /** Does what a node's start does to the files: cuts a torn write, and finishes erasures that a crash interrupted. Then reads the whole log. */
     public static StoppedStore open(RaftStoreOptions options, FaultHandler faults) {
+        LogSalvage.restoreHeaders(options.commitLog().directory());
         CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
         StateStore state;
         try {
@@ -50,6 +59,7 @@ public final class StoppedStore implements AutoCloseable {
         try {
             state.waitNoMore();
             state.erasing().forEach(id -> GroupHost.erase(id, commitLog, state));
+            store.gaps.scan();
             return store;
         } catch (RuntimeException e) {
             store.close();
@@ -57,14 +67,13 @@ public final class StoppedStore implements AutoCloseable {
         }
     }
 
-    /** The groups that have entries or state here, or had them before they were corrupted. */
+    /** The groups that have entries or state here. */
     public SortedSet<GroupId> groups() {
         SortedSet<GroupId> groups = new TreeSet<>(state.groups());
         groups.addAll(commitLog.groups());
         groups.addAll(commitLog.votes().groups());
-        groups.removeIf(id -> StartCheck.damage(id, commitLog).isEmpty()
-                && commitLog.group(id).lastIndex() == 0
-                && state.group(id).appliedIndex() == 0);
+        groups.removeIf(
+                id -> commitLog.group(id).lastIndex() == 0 && state.group(id).appliedIndex() == 0);
         return groups;
     }
 
@@ -72,6 +81,17 @@ public final class StoppedStore implements AutoCloseable {
         return state.group(id);
     }
 
+    public LogGaps gaps() {
+        return gaps;
+    }
+
+    /** Whether the replica may have acknowledged entries beyond its log's end. */
+    public boolean mayHaveLostEntries(GroupId id) {
+        return salvage.mayHaveLostEntries(id)
+                || state.group(id).appliedIndex() > commitLog.group(id).lastIndex();
+    }
+
+    /** The replica as it will be once its gaps are given up. */
     public StoredReplica replica(GroupId id) {
         long highestTerm = state.group(id).appliedTerm();
         try {
@@ -81,39 +101,39 @@ public final class StoppedStore implements AutoCloseable {
             SnapshotMark mark = SnapshotMark.read(state, id);
             Optional<String> damage = SetAsideMark.isOn(state, id)
                     ? Optional.of("an earlier recovery set it aside")
-                    : StartCheck.damage(id, commitLog)
-                            .or(() -> QuarantineMark.read(state, id))
-                            .or(() -> StartCheck.contradiction(state.group(id), mark, commitLog.group(id)));
+                    : QuarantineMark.read(state, id)
+                            .or(() -> StartCheck.unusableState(state.group(id), mark, commitLog.group(id)));
             return damage.isPresent()
                     ? StoredReplica.unusable(damage.get(), true, highestTerm)
-                    : intact(id, mark, highestTerm);
+                    : usable(id, mark, highestTerm);
         } catch (DamagedEntryException | IllegalArgumentException e) {
             return StoredReplica.unusable(String.valueOf(e.getMessage()), true, highestTerm);
         }
     }
 
-    private StoredReplica intact(GroupId id, SnapshotMark mark, long votedTerm) {
+    private StoredReplica usable(GroupId id, SnapshotMark mark, long votedTerm) {
         GroupLog log = commitLog.group(id);
         GroupState applied = state.group(id);
-        if (applied.appliedIndex() > log.lastIndex()) {
+        long lastIndex = Math.max(log.lastIndex(), applied.appliedIndex());
+        JoinPoint joined = JoinPoint.read(state, id);
+        boolean hadCopiedLog = joined != null && joined.index() > 0 && joined.index() <= log.lastIndex();
+        if (lastIndex > log.lastIndex() && lastIndex <= mark.importedUpTo() && !hadCopiedLog) {
             return StoredReplica.unusable("it has a snapshot but not yet the log that belongs to it", false, votedTerm);
         }
         SortedMap<Long, Long> terms = new TreeMap<>(Map.of(applied.appliedIndex(), applied.appliedTerm()));
         long lastTerm = applied.appliedTerm();
         for (long index = applied.appliedIndex() + 1; index <= log.lastIndex(); index++) {
-            if (log.term(index) != lastTerm) {
+            if (log.term(index) > lastTerm) {
                 lastTerm = log.term(index);
                 terms.put(index, lastTerm);
             }
         }
-        Optional<GroupConfiguration> latest =
-                ConfigurationHistory.load(state, id, log, mark).latest();
-        JoinPoint joined = JoinPoint.read(state, id);
+        Optional<GroupConfiguration> latest = history(id, mark).latest();
         return new StoredReplica(
                 "",
                 false,
-                joined == null || joined.isReachedBy(lastTerm, log.lastIndex()),
-                log.lastIndex(),
+                joined == null || joined.isReachedBy(lastTerm, lastIndex),
+                lastIndex,
                 lastTerm,
                 Math.max(Math.max(votedTerm, lastTerm), joined == null ? 0 : joined.term()),
                 applied.appliedIndex(),
@@ -123,15 +143,74 @@ public final class StoppedStore implements AutoCloseable {
                 latest.map(last -> Peers.fromJraft(last.oldVoters())).orElse(Set.of()));
     }
 
-    /** Visits the data entries that the state has not applied, up to {@code lastIndex}, as a listener would get them. */
-    public void unapplied(GroupId id, long lastIndex, ObjLongConsumer<ByteBuffer> visitor) {
+    private ConfigurationHistory history(GroupId id, SnapshotMark mark) {
+        return ConfigurationHistory.load(state, id, commitLog.group(id), mark, index -> gaps.isReadable(id, index));
+    }
+
+    /** Visits the data entries that the state has not applied, up to {@code lastIndex}. Each entry of a gap comes as a tombstone. */
+    public void unapplied(GroupId id, long lastIndex, Consumer<LogRecord> visitor) {
         GroupLog log = commitLog.group(id);
         for (long index = state.group(id).appliedIndex() + 1; index <= lastIndex; index++) {
-            LogRecord record = log.read(index);
+            LogRecord record =
+                    gaps.isReadable(id, index) ? log.read(index) : LogRecord.tombstone(index, log.term(index));
             if (record.kind() == LogRecord.Kind.DATA && record.payload().hasRemaining()) {
-                visitor.accept(record.payload(), index);
+                visitor.accept(record);
             }
         }
+    }
+
+    /** The bytes that the log can still take. */
+    public long room() {
+        return commitLog.usage().bytesLeft();
+    }
+
+    /** The room that {@link #finish} needs for a while. */
+    public long bytesToFinish() {
+        return salvage.bytesToRetire();
+    }
+
+    /** Ends the quarantine of damaged logs. It comes before the changes below, and {@link #finish} after them. */
+    public void acceptDamage() {
+        salvage.acceptDamage();
+    }
+
+    /**
+     * Replaces the replica's gaps by tombstones, which nobody can replay. So the state is brought past them here, and the log's first entry
+     * is trimmed, which makes every new replica begin with a snapshot.
+     *
+     * @param voters stand in for the first configuration if that is lost
+     * @param replay writes the effects of the {@link #unapplied} entries; called only if a gap is among them
+     */
+    public void giveUpGaps(GroupId id, Set<PeerAddress> voters, ObjLongConsumer<StateWriter> replay) {
+        GroupLog log = commitLog.group(id);
+        SnapshotMark mark = SnapshotMark.read(state, id);
+        log.truncatePrefix(mark.index() + 1); // the record of the last trim may be lost
+        gaps.fillWithTombstones(id);
+        if (gaps.lastTombstone(id) == 0) {
+            return;
+        }
+        ConfigurationHistory history = history(id, mark);
+        if (gaps.lastTombstone(id) > state.group(id).appliedIndex()) {
+            try (StateBatch batch = state.group(id).newBatch()) {
+                replay.accept(batch, log.lastIndex());
+                batch.commit(log.lastIndex(), log.term(log.lastIndex()));
+            }
+        }
+        if (mark.index() == 0) {
+            GroupConfiguration first = history.at(1)
+                    .orElseGet(() -> ConfigurationCodec.decode(
+                            configuration(1, log.term(1), voters).payload()));
+            state.writeLocal(id, new SnapshotMark(first, mark.importedUpTo())::write);
+        }
+        sync();
+        log.truncatePrefix(2);
+    }
+
+    /** Erases a replica that cannot follow the group's log, so that it begins again with a snapshot. */
+    public void erase(GroupId id) {
+        state.beginErase(id);
+        GroupHost.erase(id, commitLog, state);
+        gaps.erased(id);
     }
 
     /** The index that {@link #continueLog} gives to the first of its payloads. */
@@ -165,11 +244,7 @@ public final class StoppedStore implements AutoCloseable {
             throw new IllegalStateException(
                     id + ": the log ends at " + log.lastIndex() + ", but the plan was made for " + afterIndex);
         }
-        if (afterIndex == 0 && commitLog.votes().damaged(id)) {
-            commitLog
-                    .votes()
-                    .erase(id); // the journal cannot rule out that the group had a vote; the new term makes it moot
-        }
+
         commitLog.votes().write(id, term, "");
         if (written < records.size()) {
             log.appendEssential(records.subList((int) written, records.size()), false);
@@ -181,6 +256,9 @@ public final class StoppedStore implements AutoCloseable {
      * only leaders and candidates that have an entry of {@code term}, and is no candidate before it has one itself.
      */
     public void requireTerm(GroupId id, long term) {
+        if (commitLog.votes().damaged(id)) { // no vote of an earlier term counts any more
+            commitLog.votes().erase(id);
+        }
         new JoinPoint(term, 0).write(state, id);
     }
 
@@ -189,8 +267,13 @@ public final class StoppedStore implements AutoCloseable {
         SetAsideMark.write(state, id);
     }
 
-    /** Returns when all changes are on disk. */
-    public void sync() {
+    /** Returns when all changes are on disk, and a start no longer finds the damage that was accepted. */
+    public void finish() {
+        sync();
+        salvage.retireDamagedSegments();
+    }
+
+    private void sync() {
         commitLog.sync();
         state.flush();
     }

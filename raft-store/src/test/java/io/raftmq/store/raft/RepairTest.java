@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.EntryLostException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
 import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.commitlog.api.CommitLogOptions;
@@ -196,6 +198,36 @@ class RepairTest {
     }
 
     @Test
+    void anEntryIsGivenUpOnlyWhenNoReplicaHasItAndIsNeverReplayed() throws IOException {
+        StoreNode lagging = cluster.follower(GROUP);
+        lagging.close();
+        indexOf.put(ENTRIES, cluster.propose(GROUP, 1, "entry " + ENTRIES + "/"));
+        last = cluster.propose(GROUP, 1, "x".repeat(128 << 10));
+        List<StoreNode> others =
+                cluster.nodes.stream().filter(node -> node != lagging).toList();
+        others.forEach(node -> Cluster.awaitApplied(node, GROUP, last));
+        cluster.close();
+        for (StoreNode node : others) {
+            corrupt(node, ENTRIES);
+            node.open().start(GROUP, voters);
+        }
+
+        assertThat(scrub(others.get(0), true).findings())
+                .noneMatch(ScrubFinding::givenUp)
+                .anyMatch(finding -> finding.description().contains("while another replica may have it"));
+
+        lagging.open().start(GROUP, voters);
+        for (StoreNode node : others) {
+            Await.until("all replicas have answered", () -> scrub(node, true).unrepaired() == 0);
+            assertThatThrownBy(() -> read(node, ENTRIES)).isInstanceOf(EntryLostException.class);
+            assertReadable(node);
+        }
+        Await.until("the quarantine", () -> !lagging.applier(GROUP).quarantines.isEmpty());
+        assertThat(lagging.applier(GROUP).failures).as("it is to be rebuilt").isEmpty();
+        cluster.propose(GROUP, 1, "after ");
+    }
+
+    @Test
     void scheduledPassesRepairAndTheirTimeSurvivesARestart() throws IOException {
         StoreNode node = cluster.follower(GROUP);
         Path file = node.directory.resolve("scrub");
@@ -232,8 +264,12 @@ class RepairTest {
     }
 
     private static ScrubReport scrub(StoreNode node) {
+        return scrub(node, false);
+    }
+
+    private static ScrubReport scrub(StoreNode node, boolean acceptLoss) {
         Scrubber scrubber = node.store().scrubber();
-        scrubber.request(FAST);
+        scrubber.request(FAST, acceptLoss);
         return Await.value("the pass", () -> scrubber.lastRequested().filter(ScrubReport::finished));
     }
 

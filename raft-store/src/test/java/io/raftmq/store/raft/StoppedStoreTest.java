@@ -59,7 +59,10 @@ final class StoppedStoreTest {
             assertThat(replica.lastTerm()).isEqualTo(TERM);
             assertThat(replica.voters()).containsExactly(options.self());
             List<String> entries = new ArrayList<>();
-            store.unapplied(GROUP, replica.lastIndex(), (payload, index) -> entries.add(index + "=" + payload.get()));
+            store.unapplied(
+                    GROUP,
+                    replica.lastIndex(),
+                    entry -> entries.add(entry.index() + "=" + entry.payload().get()));
             assertThat(entries).containsExactly("2=10", "3=20");
         }
     }
@@ -95,6 +98,6 @@ final class StoppedStoreTest {
                 term,
                 List.of(ByteBuffer.wrap(new byte[] {10}), ByteBuffer.wrap(new byte[] {20})),
                 Set.of(options.self()));
-        store.sync();
+        store.finish();
     }
 }

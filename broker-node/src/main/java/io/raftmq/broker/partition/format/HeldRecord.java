@@ -25,7 +25,7 @@ public sealed interface HeldRecord extends PartitionRecord {
      * A body's bytes once more: it lies here from now on.
      *
      * @param batchAt where the batch begins within the record's body
-     * @param batchBytes its length
+     * @param batchBytes its length; 0 if its entry was given up, which needs feature level 4
      */
     record Carry(BodyId body, int batchAt, int batchBytes) implements HeldRecord {}
 

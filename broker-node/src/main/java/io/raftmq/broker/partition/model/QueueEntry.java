@@ -38,6 +38,9 @@ public record QueueEntry(
     /** The summary of tags that may be any. */
     public static final long ANY_TAGS = -1;
 
+    /** A position from here on lies in no Raft entry. It marks a batch whose bytes are lost. */
+    public static final int LOST_POSITION = 1 << 30;
+
     /** An entry whose tags are not known. */
     public QueueEntry(
             long baseOffset,

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.state.DeadLetterIndex;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What lies in the dead letter queues of a partition's groups. Reads the applied state. */
@@ -45,11 +46,18 @@ public final class DeadLetterQueues {
 
     /** A group's letters in order, from a number on, at most {@code most}. */
     public List<DeadLetter> scan(String group, long from, int most) {
+        return scan(group, from, most, letter -> true);
+    }
+
+    /** The same, of the letters that are wanted. */
+    public List<DeadLetter> scan(String group, long from, int most, Predicate<DeadLetter> wanted) {
         List<DeadLetter> letters = new ArrayList<>();
         DeadLetterIndex index = places.lettersOf(group);
         if (index != null && most > 0) {
             index.scan(from, letter -> {
-                letters.add(letter);
+                if (wanted.test(letter)) {
+                    letters.add(letter);
+                }
                 return letters.size() < most;
             });
         }

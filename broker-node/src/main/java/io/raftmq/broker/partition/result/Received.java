@@ -1,7 +1,9 @@
 package io.raftmq.broker.partition.result;
 
 import io.raftmq.broker.partition.model.QueueEntry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a receive leased.
@@ -41,4 +43,23 @@ public record Received(
 
     /** Neighbouring messages leased together; the fields are those of the wire's Lease. */
     public record LeasedRun(long firstOffset, int count, int attempt, long leaseId, long deadlineMs) {}
+
+    /** The same, with only the leases of messages in the batches that pass the test. */
+    public Received only(Predicate<QueueEntry> test) {
+        List<QueueEntry> kept = batches.stream().filter(test).toList();
+        List<LeasedRun> parts = new ArrayList<>();
+        for (LeasedRun run : leases) {
+            long from = run.firstOffset();
+            for (QueueEntry batch : kept) {
+                long first = Math.max(from, batch.baseOffset());
+                long end = Math.min(run.firstOffset() + run.count(), batch.endOffset());
+                if (first < end) {
+                    parts.add(
+                            new LeasedRun(first, (int) (end - first), run.attempt(), run.leaseId(), run.deadlineMs()));
+                    from = end;
+                }
+            }
+        }
+        return new Received(kept, parts, expired, onOffer, suspects);
+    }
 }

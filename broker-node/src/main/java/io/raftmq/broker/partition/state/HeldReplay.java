@@ -40,7 +40,8 @@ final class HeldReplay {
         } else if (record instanceof HeldRecord.Own r) {
             held.own(r.firstId(), r.user());
         } else if (record instanceof Carry r) {
-            held.bodies().carried(r.body(), at.raftIndex(), at.position() + r.batchAt());
+            int base = r.batchBytes() == 0 ? QueueEntry.LOST_POSITION : 0;
+            held.bodies().carried(r.body(), at.raftIndex(), base + at.position() + r.batchAt());
         } else if (record instanceof DropBodies r) {
             for (BodyId body : r.bodies()) {
                 held.bodies().drop(body, state.head.logStart());

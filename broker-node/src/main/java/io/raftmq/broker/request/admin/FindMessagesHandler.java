@@ -69,7 +69,7 @@ final class FindMessagesHandler implements ApiHandler {
         long bytes = 0;
         for (long offset : hits.offsets()) {
             QueueEntry entry = machine.messages().floor(offset);
-            if (entry == null) {
+            if (entry == null || leader.isLost(entry)) {
                 continue;
             }
             if (!meant.containsKey(entry.baseOffset())) {
@@ -111,7 +111,7 @@ final class FindMessagesHandler implements ApiHandler {
         long next = request.getFromOffset();
         for (long id : ids) {
             QueueEntry entry = stories.heldEntry(id);
-            if (entry != null && isWithin(entry.storeTimeMs(), request)) {
+            if (entry != null && !leader.isLost(entry) && isWithin(entry.storeTimeMs(), request)) {
                 if (bytes > 0 && bytes + entry.length() > Waits.MAX_BYTES) {
                     header.setDone(false);
                     break;

@@ -40,9 +40,20 @@ final class ListDeadLettersHandler implements ApiHandler {
         }
     }
 
+    /** Letters whose messages are lost are listed only without messages. */
+    private static List<DeadLetter> readable(LeaderContext leader, ListDeadLettersRequest request) {
+        return leader.machine()
+                .deadLetters()
+                .scan(
+                        request.getGroup(),
+                        request.getFromNumber(),
+                        request.getMaxLetters(),
+                        letter -> request.getMaxBytes() <= 0 || !leader.isLost(DeadLetterQueues.entryOf(letter)));
+    }
+
     private static void answer(Call call, LeaderContext leader, ListDeadLettersRequest request) {
         DeadLetterQueues queues = leader.machine().deadLetters();
-        List<DeadLetter> letters = queues.scan(request.getGroup(), request.getFromNumber(), request.getMaxLetters());
+        List<DeadLetter> letters = readable(leader, request);
         List<QueueEntry> messages = new ArrayList<>();
         int shown = letters.size();
         if (request.getMaxBytes() > 0) {

@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.ScrubFindingInfo;
 import io.raftmq.client.wire.proto.ScrubRequest;
 import io.raftmq.client.wire.proto.ScrubResponse;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.ScrubReport;
 import io.raftmq.store.raft.Scrubber;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class ScrubHandler implements ApiHandler {
     private final LiveSettings settings;
     private final Scrubber scrubber;
     private final NodeRelay relay;
+    private final Supplier<MetadataImage> image;
 
     ScrubHandler(
             BrokerConfig config,
@@ -33,6 +35,7 @@ final class ScrubHandler implements ApiHandler {
         this.config = config;
         this.settings = settings;
         this.scrubber = scrubber;
+        this.image = image;
         this.relay = new NodeRelay(config, image, links);
     }
 
@@ -44,12 +47,18 @@ final class ScrubHandler implements ApiHandler {
                 rate == 0 || rate >= BrokerConfig.Storage.LEAST_SCRUB_RATE,
                 "the scrub rate must be at least " + BrokerConfig.Storage.LEAST_SCRUB_RATE + " bytes per second, not "
                         + rate);
+        int level = image.get().featureLevel();
+        InvalidRequestException.require(
+                !request.getAcceptLoss() || level >= FeatureLevel.LOST_ENTRIES,
+                "giving up entries needs feature level " + FeatureLevel.LOST_ENTRIES + ", and the cluster is at level "
+                        + level);
         if (request.getNodeId() != config.nodeId()) {
             relay.passOn(call, request.getNodeId(), ApiKey.SCRUB, request, ScrubResponse.parser());
             return;
         }
         Optional<ScrubReport> report = request.getStart()
-                ? Optional.of(scrubber.request(rate == 0 ? settings.current().number(Setting.SCRUB_RATE) : rate))
+                ? Optional.of(scrubber.request(
+                        rate == 0 ? settings.current().number(Setting.SCRUB_RATE) : rate, request.getAcceptLoss()))
                 : scrubber.lastRequested();
         call.answer(report.map(ScrubHandler::response).orElse(ScrubResponse.getDefaultInstance()));
     }
@@ -64,7 +73,8 @@ final class ScrubHandler implements ApiHandler {
         report.findings()
                 .forEach(finding -> response.addFindings(ScrubFindingInfo.newBuilder()
                         .setDescription(finding.description())
-                        .setRepaired(finding.repaired())));
+                        .setRepaired(finding.repaired())
+                        .setGivenUp(finding.givenUp())));
         return response.build();
     }
 }

@@ -90,7 +90,7 @@ final class TraceMessageHandler implements ApiHandler {
             } else {
                 entry = queued(offset);
             }
-            if (entry == null) {
+            if (entry == null || leader.isLost(entry)) {
                 call.answer(answer.build());
                 return;
             }

@@ -113,6 +113,13 @@ public final class PartitionLookup {
         }
         boolean quarantined = quarantine.isDamaged(id);
         String name = "partition " + id.partition() + " of topic " + topic.name();
+        if (partition.isOffline()) {
+            call.fail(Failures.of(
+                    ErrorCode.DAMAGED_DATA,
+                    name + " is offline: a recovery found no usable copy. Restore it from a backup",
+                    RETRY_DAMAGED_MS));
+            return;
+        }
         if (quarantined && quarantine.isOnlyReplica(partition)) {
             call.fail(Failures.of(
                     ErrorCode.DAMAGED_DATA,

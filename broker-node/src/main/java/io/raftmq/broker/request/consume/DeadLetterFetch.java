@@ -56,6 +56,10 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
         List<QueueEntry> messages = new ArrayList<>();
         long bytes = 0;
         for (DeadLetter letter : letters) {
+            if (leader.isLost(DeadLetterQueues.entryOf(letter))) {
+                answer.setNextOffset(letter.number() + 1);
+                continue;
+            }
             bytes += letter.at().length();
             if (!messages.isEmpty() && bytes > Math.min(Waits.bytes(request.getMaxBytes()), allowed.bytes())) {
                 break;

@@ -164,6 +164,9 @@ final class FetchHandler implements ApiHandler {
                 return Attempt.WAITING;
             }
             String group = Fences.group(request);
+            FetchResponse.Builder header =
+                    FetchResponse.newBuilder().setLogStartOffset(start).setEndOffset(end);
+            batches = withoutLost(leader, batches, header);
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
             flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
@@ -172,14 +175,26 @@ final class FetchHandler implements ApiHandler {
                 leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
             }
             leader.answerWithBatches(
-                    call,
-                    FetchResponse.newBuilder()
-                            .addAllBatches(BatchRefs.of(cut.batches()))
-                            .setLogStartOffset(start)
-                            .setEndOffset(end)
-                            .build(),
-                    cut.batches());
+                    call, header.addAllBatches(BatchRefs.of(cut.batches())).build(), cut.batches());
             return Attempt.ANSWERED;
+        }
+
+        /** Goes past lost batches at the front, and ends before any later one. */
+        private List<QueueEntry> withoutLost(
+                LeaderContext leader, List<QueueEntry> batches, FetchResponse.Builder header) {
+            int from = 0;
+            while (from < batches.size() && leader.isLost(batches.get(from))) {
+                header.setNextOffset(batches.get(from++).endOffset());
+            }
+            String group = Fences.group(request);
+            if (from > 0 && group != null) {
+                leader.skippedLost(group, request.getOffset(), header.getNextOffset() - request.getOffset());
+            }
+            int to = from;
+            while (to < batches.size() && !leader.isLost(batches.get(to))) {
+                to++;
+            }
+            return batches.subList(from, to);
         }
 
         private boolean beginsPause(Pause pause) {

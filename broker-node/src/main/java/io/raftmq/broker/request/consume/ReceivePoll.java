@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.Sifting;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Received;
@@ -21,6 +22,7 @@ import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Poll;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.Failure;
@@ -28,7 +30,9 @@ import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One receive, until it is answered. Owned by the partition's loop. */
@@ -198,7 +202,29 @@ final class ReceivePoll implements Poll {
         }
     }
 
+    /** Lost messages are acked here, so that they hold up neither the group nor their message groups. */
     private void answer(LeaderContext leader, Received received) {
+        Set<QueueEntry> lost = new HashSet<>();
+        for (QueueEntry batch : received.batches()) {
+            if (leader.isLost(batch)) {
+                lost.add(batch);
+            }
+        }
+        if (lost.isEmpty()) {
+            send(leader, received);
+            return;
+        }
+        Received skipped = received.only(lost::contains);
+        skipped.leases().forEach(run -> leader.skippedLost(request.getGroup(), run.firstOffset(), run.count()));
+        AckRequest ack = AckRequest.newBuilder()
+                .setGroup(request.getGroup())
+                .addAllRuns(runs(skipped))
+                .build();
+        partition.whileLeading(now -> now.leader().decideAck(ack, now.nowMs()));
+        send(leader, received.only(batch -> !lost.contains(batch)));
+    }
+
+    private void send(LeaderContext leader, Received received) {
         ReceiveResponse.Builder header = ReceiveResponse.newBuilder().addAllSuspects(received.suspects());
         received.leases()
                 .forEach(run -> header.addLeases(Lease.newBuilder()
@@ -237,12 +263,17 @@ final class ReceivePoll implements Poll {
     /** What was leased and not sent is on offer again at once, and the attempt does not count. */
     private void handBack(Received received) {
         ChangeInvisibleRequest.Builder unused =
-                ChangeInvisibleRequest.newBuilder().setGroup(request.getGroup());
-        received.leases()
-                .forEach(run -> unused.addRuns(AckRun.newBuilder()
+                ChangeInvisibleRequest.newBuilder().setGroup(request.getGroup()).addAllRuns(runs(received));
+        partition.whileLeading(leader -> leader.leader().decideChangeInvisible(unused.build(), leader.nowMs()));
+    }
+
+    private static List<AckRun> runs(Received received) {
+        return received.leases().stream()
+                .map(run -> AckRun.newBuilder()
                         .setFirstOffset(run.firstOffset())
                         .setCount(run.count())
-                        .setLeaseId(run.leaseId())));
-        partition.whileLeading(leader -> leader.leader().decideChangeInvisible(unused.build(), leader.nowMs()));
+                        .setLeaseId(run.leaseId())
+                        .build())
+                .toList();
     }
 }

@@ -109,6 +109,9 @@ final class CheckTransactionsHandler implements ApiHandler {
             CheckTransactionsResponse.Builder header = CheckTransactionsResponse.newBuilder();
             List<QueueEntry> batches = new ArrayList<>();
             for (HalfMessage half : asked) {
+                if (leader.isLost(half.place())) {
+                    continue; // it is rolled back when its checks are used up
+                }
                 int batch = indexOf(half.place(), batches);
                 if (batch == batches.size()) {
                     batches.add(half.place());

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.api;
 
+import io.raftmq.store.Tombstone;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,5 +17,10 @@ public record LogRecord(Kind kind, long index, long term, ByteBuffer payload) {
         DATA,
         CONFIGURATION,
         NO_OP
+    }
+
+    /** What takes the place of an entry that was given up. */
+    public static LogRecord tombstone(long index, long term) {
+        return new LogRecord(Kind.DATA, index, term, Tombstone.payload());
     }
 }

@@ -148,7 +148,11 @@ public final class GroupIndex {
         synced = last;
     }
 
-    synchronized void damage(String why) {
+    synchronized void forgetDamage() {
+        damage = null;
+    }
+
+    public synchronized void damage(String why) {
         damage = DamageReasons.worse(damage, why);
     }
 

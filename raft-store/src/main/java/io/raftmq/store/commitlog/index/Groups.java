@@ -1,6 +1,7 @@
 package io.raftmq.store.commitlog.index;
 
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.segment.DamageReasons;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -52,6 +53,15 @@ public final class Groups {
     public void damage(String why) {
         damage = why;
         indexes.values().forEach(index -> index.damage(why));
+    }
+
+    public boolean hasPermanentDamage() {
+        return damage != null || damaged().values().stream().anyMatch(DamageReasons::isPermanent);
+    }
+
+    public void forgetDamage() {
+        damage = null;
+        indexes.values().forEach(GroupIndex::forgetDamage);
     }
 
     public Map<GroupId, String> damaged() {

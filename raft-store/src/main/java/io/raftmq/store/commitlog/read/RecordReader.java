@@ -60,10 +60,19 @@ public final class RecordReader {
 
     /** The entry's record header, whatever the state of its payload; null if it is corrupt, or the entry is gone. */
     public @Nullable RecordHeader header(GroupIndex index, long entry) {
+        return peek(index, entry, Spot::header);
+    }
+
+    /** The entry's payload as it is on the disk; null if it cannot be found. */
+    public @Nullable ByteBuffer unverified(GroupIndex index, long entry) {
+        return peek(index, entry, spot -> spot.read(RecordHeader.BYTES, spot.length));
+    }
+
+    private <T> @Nullable T peek(GroupIndex index, long entry, Reading<T> reading) {
         try {
             EntryPlace place = hold(index, entry);
             try {
-                return load(index.group(), place, Spot::header);
+                return load(index.group(), place, reading);
             } finally {
                 place.segment().release();
             }

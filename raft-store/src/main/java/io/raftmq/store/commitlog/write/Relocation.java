@@ -59,7 +59,7 @@ public final class Relocation {
     }
 
     /** Entries of one group and one extent, read and verified. */
-    private record Piece(GroupIndex index, Segment from, List<LogRecord> records) {
+    private record Piece(GroupIndex index, @Nullable Segment from, List<LogRecord> records) {
         long first() {
             return records.get(0).index();
         }
@@ -91,9 +91,9 @@ public final class Relocation {
         return write(pieces, key);
     }
 
-    /** Writes a good copy of an entry that lies in {@code from}, a closed segment, and lets the index follow. */
-    public void replace(GroupIndex index, Segment from, LogRecord record, long key) throws IOException {
-        write(new ArrayList<>(List.of(new Piece(index, from, List.of(record)))), key);
+    /** Writes consecutive entries of one term that are missing or lie in closed segments, and lets the index follow. */
+    public void put(GroupIndex index, List<LogRecord> records, long key) throws IOException {
+        write(new ArrayList<>(List.of(new Piece(index, null, records))), key);
     }
 
     /** Goes on in a new segment if {@code segment} is the cold stream's open one. */
@@ -124,8 +124,9 @@ public final class Relocation {
     }
 
     private Set<GroupIndex> write(List<Piece> pieces, long key) throws IOException {
-        pieces.removeIf(piece ->
-                !piece.index.holds(piece.from, piece.first(), piece.first() + piece.records.size() - 1, piece.term()));
+        pieces.removeIf(piece -> piece.from != null
+                && !piece.index.holds(
+                        piece.from, piece.first(), piece.first() + piece.records.size() - 1, piece.term()));
         Set<GroupIndex> moved = new HashSet<>();
         if (pieces.isEmpty()) {
             return moved;

@@ -15,7 +15,9 @@ import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -235,7 +237,13 @@ final class Receive {
     private void failed(Source source, Throwable thrown) {
         ErrorCode code = Futures.code(thrown);
         if (code == ErrorCode.DAMAGED_DATA || code == ErrorCode.DISK_FULL || code == ErrorCode.BUSY) {
-            deferred.put(source, thrown);
+            // An offline partition would turn every empty response into an error.
+            if (client.image()
+                    .partition(new GroupId(source.topicUid(), source.partition()))
+                    .filter(Partition::isOffline)
+                    .isEmpty()) {
+                deferred.put(source, thrown);
+            }
         } else if (!Statuses.isUnavailable(thrown)
                 && code != ErrorCode.STALE_SUBSCRIPTION
                 && code != ErrorCode.UNKNOWN_PARTITION) {

@@ -1,0 +1,266 @@
+package io.raftmq.broker.partition.state;
+
+import io.raftmq.broker.partition.format.DedupeRecord;
+import io.raftmq.broker.partition.format.HeldRecord;
+import io.raftmq.broker.partition.format.ModeRecord;
+import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
+import io.raftmq.broker.partition.format.TransactionRecord;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.ProducerState;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.GroupPicture;
+import io.raftmq.broker.partition.model.group.OffsetRange;
+import io.raftmq.broker.partition.model.keyed.Due;
+import io.raftmq.broker.partition.model.keyed.KeyHash;
+import io.raftmq.broker.partition.state.PartitionState.At;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.BatchTraits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays the records that follow a lost entry. They were decided on a state that is not known, so their offsets, held ids and group numbers
+ * may mean something else here. Every message is stored; a record that could make a group miss one is limited or left out. Among those are
+ * all leases, acks, claims, dead letters and trims, so messages may be delivered again.
+ */
+public final class ReplayAfterGap {
+    private static final int UNKNOWN_GROUP = 0;
+
+    private final PartitionState state;
+
+    /** Offsets below this mean the same as before the loss. */
+    private final long certainEnd;
+
+    /** This state's number for each group number in the records. */
+    private final Map<Integer, Integer> groups = new HashMap<>();
+
+    /** From which held id on the records' ids are, or are not, known to be this state's. */
+    private final NavigableMap<Long, Boolean> certainIds = new TreeMap<>(Map.of(Long.MIN_VALUE, true));
+
+    /** When the dedupe keys that were written here expire, or 0: the stored state does not show them yet. */
+    private final Map<KeyHash, Long> keys;
+
+    private final List<OffsetRange> lostOffsets = new ArrayList<>();
+    private int justOpened = UNKNOWN_GROUP;
+
+    public ReplayAfterGap(PartitionState state, Map<KeyHash, Long> keys) {
+        this.keys = keys;
+        this.state = state;
+        certainEnd = state.head.endOffset();
+        state.groups.held().forEach(group -> groups.put(group.number(), group.number()));
+    }
+
+    /** Notes the dedupe keys of an applied record, whose effects the stored state does not show yet. */
+    public static void noteKeys(PartitionRecord record, long timeMs, Map<KeyHash, Long> keys) {
+        if (record instanceof DedupeRecord.DropKeys r) {
+            r.keys().forEach(due -> keys.put(due.key(), 0L));
+        } else if (record instanceof DedupeRecord.StoreKeyed r) {
+            for (int i = 0; i < r.slots().size(); i++) {
+                if (!r.slots().get(i).repeated()) {
+                    keys.put(
+                            KeyedMessages.keyOf(r.traits().get(i)),
+                            KeyedMessage.queued(0, timeMs, r.windowMs()).forgetAtMs());
+                }
+            }
+        }
+    }
+
+    /** An entry is missing before the next record. */
+    public void gap() {
+        certainIds.put(state.head.held().nextId(), false);
+        justOpened = UNKNOWN_GROUP;
+    }
+
+    /** The offsets that were left free for messages which are missing from their producers' sequences. */
+    public List<OffsetRange> lostOffsets() {
+        return List.copyOf(lostOffsets);
+    }
+
+    public void apply(PartitionRecord record, At at, Changes changes) {
+        if (record instanceof StoreBatch r) {
+            closeSequence(r.header(), at, changes);
+        } else if (record instanceof DedupeRecord.StoreKeyed r) {
+            closeSequence(r.header(), at, changes);
+        } else if (record instanceof DedupeRecord.SkipKeyed r) {
+            missingBefore(r.producerId(), r.producerEpoch(), r.firstSequence(), at, changes);
+        }
+        PartitionRecord safe = ofMessages(record);
+        if (safe == null) {
+            safe = ofGroups(record);
+        }
+        if (safe != null) {
+            state.apply(safe, at, changes);
+            noteKeys(safe, at.timeMs(), keys);
+        }
+    }
+
+    private @Nullable PartitionRecord ofMessages(PartitionRecord record) {
+        if (record instanceof DedupeRecord.StoreKeyed r) {
+            return withActualKeys(r);
+        } else if (record instanceof DedupeRecord.DropKeys r) {
+            List<Due> present = r.keys().stream()
+                    .filter(due -> expiry(due.key()) == due.forgetAtMs())
+                    .toList();
+
+            return new DedupeRecord.DropKeys(present);
+        } else if (record instanceof HeldRecord.Own r) {
+            return new HeldRecord.Own(r.user(), alignHeldIds(r.firstId()));
+        } else if (record instanceof TransactionRecord.BeginTransactions r) {
+            return new TransactionRecord.BeginTransactions(
+                    r.group(), r.schedule(), alignHeldIds(r.firstId()), r.count());
+        } else if (record instanceof TransactionRecord.EndTransactions r) {
+            return new TransactionRecord.EndTransactions(
+                    r.commit(), r.by(), r.ids().stream().filter(this::isCertain).toList());
+        } else if (record instanceof HeldRecord.Release r) {
+            return new HeldRecord.Release(certain(r.ranges()));
+        } else if (record instanceof HeldRecord.Forget r) {
+            return new HeldRecord.Forget(certain(r.ranges()));
+        }
+        boolean independent = record instanceof StoreBatch
+                || record instanceof DedupeRecord.SkipKeyed
+                || record instanceof HeldRecord.Carry
+                || record instanceof PartitionRecord.PackKeys
+                || record instanceof PartitionRecord.SkipNumbers
+                || record instanceof PartitionRecord.ForgetAllProducers;
+        return independent ? record : null;
+    }
+
+    /** Leaves offsets free for the producer's lost messages, so that later ones keep theirs where possible. */
+    private void closeSequence(BatchHeader batch, At at, Changes changes) {
+        long missing = missingBefore(batch.producerId(), batch.producerEpoch(), batch.firstSequence(), at, changes);
+        if (missing > 0 && missing <= BatchHeader.MAX_COUNT && !batch.kind().isHeld()) {
+            QueueEntry lost = new QueueEntry(
+                    state.head.endOffset(),
+                    (int) missing,
+                    at.raftIndex(),
+                    QueueEntry.LOST_POSITION + at.position(),
+                    BatchHeader.SIZE,
+                    0,
+                    at.timeMs(),
+                    at.timeMs(),
+                    state.head.storedBytes(),
+                    at.raftIndex(),
+                    false);
+            state.head.queued(lost, 0);
+            changes.queued(lost, BatchTraits.NONE, List.of());
+            lostOffsets.add(new OffsetRange(lost.baseOffset(), lost.count()));
+        }
+    }
+
+    /** Also forgets a producer whose sequence does not continue, since its remembered batches must be consecutive. */
+    private long missingBefore(long producer, int epoch, long sequence, At at, Changes changes) {
+        if (producer == BatchHeader.NO_PRODUCER) {
+            return 0;
+        }
+        ProducerState known = state.producers.get(producer);
+        long missing = sequence - (known == null || known.epoch() != epoch ? 0 : known.nextSequence());
+        if (known != null && missing != 0) {
+            state.apply(new PartitionRecord.ForgetProducers(List.of(producer)), at, changes);
+        }
+        return missing;
+    }
+
+    private PartitionRecord withActualKeys(DedupeRecord.StoreKeyed record) {
+        List<DedupeRecord.Slot> slots = new ArrayList<>(record.slots());
+        for (int i = 0; i < slots.size(); i++) {
+            if (!slots.get(i).repeated()) {
+                KeyHash key = KeyedMessages.keyOf(record.traits().get(i));
+                slots.set(i, new DedupeRecord.Slot(false, expiry(key)));
+            }
+        }
+        return new DedupeRecord.StoreKeyed(record.header(), record.traits(), record.index(), record.windowMs(), slots);
+    }
+
+    private long expiry(KeyHash key) {
+        KeyedMessage stored = state.keyed.table().find(key);
+        return keys.getOrDefault(key, stored == null ? 0 : stored.forgetAtMs());
+    }
+
+    /** A record names the next held id; returns the one that this state will give. */
+    private long alignHeldIds(long named) {
+        long next = state.head.held().nextId();
+        certainIds.tailMap(named, true).clear();
+        certainIds.put(named, named >= next);
+        state.head.held().skipIds(Math.max(0, named - next));
+        return Math.max(named, next);
+    }
+
+    private boolean isCertain(long heldId) {
+        return Objects.requireNonNull(certainIds.floorEntry(heldId)).getValue();
+    }
+
+    private List<HeldRecord.Range> certain(List<HeldRecord.Range> ranges) {
+        return ranges.stream().filter(range -> isCertain(range.first())).toList();
+    }
+
+    /** Groups still begin and are reset, or they would later begin at the end of the queue. None gets beyond the certain end. */
+    private @Nullable PartitionRecord ofGroups(PartitionRecord record) {
+        if (record instanceof PartitionRecord.OpenGroup r) {
+            return open(r.name()) ? r : null;
+        } else if (record instanceof PartitionRecord.StartShared r) {
+            return new PartitionRecord.StartShared(group(r.group()), limited(r.offset()));
+        } else if (record instanceof PartitionRecord.RaiseSubscription r) {
+            return new PartitionRecord.RaiseSubscription(group(r.group()), r.version());
+        } else if (record instanceof PartitionRecord.DeleteGroup r) {
+            return new PartitionRecord.DeleteGroup(Objects.requireNonNullElse(groups.remove(r.group()), UNKNOWN_GROUP));
+        } else if (record instanceof PartitionRecord.CommitOffset r) {
+            CommittedOffset was = r.committed();
+            return new PartitionRecord.CommitOffset(
+                    group(r.group()),
+                    new CommittedOffset(limited(was.offset()), was.epoch(), was.resets(), was.metadata()));
+        } else if (record instanceof ModeRecord.Acquire r) {
+            return new ModeRecord.Acquire(group(r.group()), r.epoch());
+        } else if (record instanceof ModeRecord.PutMember r && group(r.group()) != UNKNOWN_GROUP) {
+            MemberOffset was = r.offset();
+            return new ModeRecord.PutMember(
+                    group(r.group()),
+                    r.member(),
+                    new MemberOffset(limited(was.offset()), was.resets(), was.lastMs(), was.metadata()));
+        } else if (record instanceof ModeRecord.ResetMembers r && group(r.group()) != UNKNOWN_GROUP) {
+            return new ModeRecord.ResetMembers(group(r.group()), limited(r.offset()));
+        } else if (record instanceof ModeRecord.PutGroup r && !DeadLetterNames.isReader(r.name())) {
+            return new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture()));
+        }
+        return null;
+    }
+
+    /** Returns whether the group is to be created. A reader of dead letters is not: it begins with the first one anyway. */
+    private boolean open(String name) {
+        ConsumerGroup known = state.groups.find(name, state.head.logStart());
+        boolean reader = DeadLetterNames.isReader(name);
+        justOpened = reader ? UNKNOWN_GROUP : known == null ? state.head.nextGroup() : known.number();
+        return !reader && known == null;
+    }
+
+    /** A group is opened by the request that first names its number. */
+    private int group(int named) {
+        int number = groups.computeIfAbsent(named, first -> justOpened);
+        justOpened = UNKNOWN_GROUP;
+        return number;
+    }
+
+    private long limited(long offset) {
+        return Math.min(offset, certainEnd);
+    }
+
+    private GroupPicture limited(GroupPicture picture) {
+        return new GroupPicture(
+                picture.cursors().stream().map(this::limited).toList(),
+                picture.runs().stream()
+                        .filter(run -> run.first() < certainEnd)
+                        .map(run -> run.part(run.first(), certainEnd))
+                        .toList(),
+                limited(picture.committed()));
+    }
+}

@@ -1,0 +1,89 @@
+package io.raftmq.broker.recovery;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.proto.RecoveryCopy;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryEntry;
+import io.raftmq.client.wire.proto.RecoveryGap;
+import io.raftmq.client.wire.proto.RecoverySurvey;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.raft.LogGap;
+import io.raftmq.store.raft.LogGaps;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Repairs the survivors' logs from each other, as running nodes would, so that a plan gives up only what none of them has. */
+final class GapRepair {
+    /** A position in this list is the code on the wire. */
+    private static final List<LogRecord.Kind> KINDS =
+            List.of(LogRecord.Kind.DATA, LogRecord.Kind.CONFIGURATION, LogRecord.Kind.NO_OP);
+
+    private GapRepair() {}
+
+    /** Copies what {@code donor} has for the gaps in the survey of {@code target}; returns the number of entries. */
+    static long copy(Survivor donor, Survivor target, RecoverySurvey survey) {
+        long copied = 0;
+        for (RecoveryCopy copy : survey.getCopiesList()) {
+            for (RecoveryGap gap : copy.getGapsList()) {
+                RecoveryEntries found = donor.read(gap);
+                while (found.getEntriesCount() > 0) {
+                    target.fill(found);
+                    copied += found.getEntriesCount();
+                    found = donor.read(gap.toBuilder()
+                            .setFirstIndex(found.getFirstIndex() + found.getEntriesCount())
+                            .build());
+                }
+            }
+        }
+        return copied;
+    }
+
+    static RecoveryGap describe(GroupId id, LogGap gap) {
+        return RecoveryGap.newBuilder()
+                .setTopicUid(id.topicUid())
+                .setPartition(id.partition())
+                .setFirstIndex(gap.first())
+                .setLastIndex(gap.last())
+                .setMinTerm(gap.minTerm())
+                .setMaxTerm(gap.maxTerm())
+                .setAnchor(gap.anchor())
+                .build();
+    }
+
+    static RecoveryEntries read(LogGaps from, RecoveryGap gap) {
+        List<LogRecord> records = from.copiesFor(
+                new GroupId(gap.getTopicUid(), gap.getPartition()),
+                new LogGap(
+                        gap.getFirstIndex(), gap.getLastIndex(), gap.getMinTerm(), gap.getMaxTerm(), gap.getAnchor()));
+        RecoveryEntries.Builder entries =
+                RecoveryEntries.newBuilder().setTopicUid(gap.getTopicUid()).setPartition(gap.getPartition());
+        if (!records.isEmpty()) {
+            entries.setFirstIndex(records.get(0).index()).setTerm(records.get(0).term());
+        }
+        records.forEach(record -> entries.addEntriesBuilder()
+                .setKind(KINDS.indexOf(record.kind()))
+                .setPayload(ByteString.copyFrom(record.payload())));
+        return entries.build();
+    }
+
+    static void fill(LogGaps into, RecoveryEntries entries) {
+        GroupId id = new GroupId(entries.getTopicUid(), entries.getPartition());
+        List<LogRecord> records = new ArrayList<>();
+        for (RecoveryEntry entry : entries.getEntriesList()) {
+            long index = entries.getFirstIndex() + records.size();
+            if (index < 1 || entry.getKind() < 0 || entry.getKind() >= KINDS.size() || into.isReadable(id, index)) {
+                throw new RecoveryException(
+                        "entry " + index + " of " + id + " does not fill a gap: repeat the command");
+            }
+            records.add(new LogRecord(
+                    KINDS.get(entry.getKind()),
+                    index,
+                    entries.getTerm(),
+                    entry.getPayload().asReadOnlyByteBuffer()));
+        }
+        if (!records.isEmpty()) {
+            into.fill(id, records);
+        }
+    }
+}

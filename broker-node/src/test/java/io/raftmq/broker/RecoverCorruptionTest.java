@@ -1,0 +1,217 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftmq.broker.recovery.Coordinator;
+import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.RaftStoreOptions;
+import io.raftmq.store.raft.StoppedStore;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The survivors of a lost majority have corrupt logs. */
+@Tag("cluster")
+final class RecoverCorruptionTest {
+    private static final Map<String, String> SETTINGS =
+            Map.of("shutdown.transfer", "0s", "retention.check", "1h", "log.spare.bytes", "0");
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void theOnlySurvivorLosesJustTheCorruptEntriesAndIsReplicatedAgain() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, SETTINGS)) {
+            List<String> topics = List.of("payload", "header", "sector");
+            long half = cluster.createTopic("half", 2);
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                topics.forEach(topic -> orders.create(topic, 5));
+            }
+            Nodes.await(
+                    "node 1 has all replicas",
+                    () -> cluster.node(1).view().partitions().all().size() == 5);
+            stopCaughtUp(cluster, 1, 2, 3);
+            DamagedFiles log = log(cluster, 1);
+            log.zero("payload", 0, 4); // the metadata entry that created the topic
+            log.zero("payload#2.", 0, 4);
+            log.zero("header#2.", -150, 150);
+            log.zero("sector#4.", 300, 512);
+            makeUnusable(cluster, new GroupId(half, 1));
+
+            assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2,3", "--confirm")
+                            .output())
+                    .containsPattern("payload +0 +uncertain .*LOST: 1 corrupt entry, offsets 2\\b")
+                    .containsPattern("header +0 +uncertain .*LOST: 1 corrupt entry, offsets 2\\b")
+                    .containsPattern("sector +0 +uncertain .*LOST: 1 corrupt entry, offsets 4\\b")
+                    .containsPattern("half +1 +offline")
+                    .contains("The recovery is complete");
+            assertThat(RecoverRun.on(cluster, 1, "--report", "--json").output())
+                    .contains("\"lostOffsets\":[{\"first\":2,\"last\":2}]");
+
+            cluster.start(1);
+            Files.move(cluster.directory(2), dir.resolve("lost2"));
+            Files.move(cluster.directory(3), dir.resolve("lost3"));
+            cluster.startTogether(2, 3);
+            Nodes.await(
+                    "three replicas",
+                    () -> cluster.node(1).api().image().partitions().values().stream()
+                            .allMatch(partition -> partition.replicas().size() == 3 || partition.isOffline()));
+            assertThat(cluster.node(2).view().store().localGroups()).doesNotContain(new GroupId(half, 1));
+            assertThat(Orders.command(cluster.node(1), 1, "partition move half 1 --to 2"))
+                    .contains("is offline");
+            assertThat(Orders.command(cluster.node(1), 1, "doctor")).contains("left offline");
+            assertThat(Orders.command(cluster.node(1), 0, "cluster partitions")).contains("half");
+            try (Orders orders = Orders.at(cluster.node(2))) {
+                orders.send("half", 0, 4);
+                assertThat(orders.receive("half", 4)).containsExactly(0, 1, 2, 3);
+                orders.client().admin().deleteTopic("half");
+                topics.forEach(topic -> orders.client().admin().transferLeader(new TopicPartition(topic, 0), 2));
+                orders.send("sector", 5, 6);
+                assertThat(orders.pull("payload", 4)).containsExactly(0, 1, 3, 4);
+                assertThat(orders.receive("header", 4)).containsExactlyInAnyOrder(0, 1, 3, 4);
+                assertThat(orders.pull("sector", 5)).containsExactly(0, 1, 2, 3, 5);
+
+                Orders.command(cluster.node(1), 0, "backup create " + dir.resolve("backup"));
+                Orders.command(
+                        cluster.node(1), 0, "restore " + dir.resolve("backup") + " --topic payload --as copy --yes");
+                assertThat(orders.pull("copy", 4)).containsExactly(0, 1, 3, 4);
+            }
+        }
+    }
+
+    @Test
+    void survivorsRepairEachOtherAndOneThatCannotReplayALostEntryIsCopiedAgain() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 2, SETTINGS)) {
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                orders.create("shared", 5);
+                orders.create("both", 5);
+            }
+            stopCaughtUp(cluster, 1, 2);
+            log(cluster, 1).zero("shared#1.", 300, 700);
+            log(cluster, 2).zero("shared#3.", 0, 4);
+            for (int node = 1; node <= 2; node++) {
+                log(cluster, node).zero("both", 0, 4);
+                log(cluster, node).zero("both#2.", 0, 4);
+            }
+            forgetState(cluster, 2);
+
+            CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
+            assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
+                    .doesNotContainPattern("shared .*LOST")
+                    .containsPattern("both .*offsets 2; copied again to nodes \\[2]")
+                    .contains("repaired from other survivors", "The recovery is complete");
+            assertThat(waiting.join().status()).isZero();
+
+            cluster.startTogether(1, 2);
+            try (Orders orders = Orders.at(cluster.node(2))) {
+                orders.send("both", 5, 6);
+                assertThat(orders.pull("shared", 4)).containsExactly(0, 1, 2, 3, 4);
+                assertThat(orders.pull("both", 5)).containsExactly(0, 1, 3, 4, 5);
+            }
+        }
+    }
+
+    @Test
+    void entriesThatWereNotYetAppliedCostOnlyThemselves() throws Exception {
+        Map<String, String> older = new HashMap<>(SETTINGS);
+        older.put("feature.level", "3");
+        try (TestCluster cluster = new TestCluster(dir, 1, older)) {
+            long uid = cluster.createTopic("nameless", 1);
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                orders.send("nameless", 0, 2);
+                orders.create("flipped", 6);
+            }
+            assertThat(Orders.command(cluster.node(1), 1, "node scrub --accept-loss"))
+                    .contains("needs feature level 4");
+            cluster.stop(1);
+            forgetState(cluster, 1);
+            log(cluster, 1).zero("nameless", 0, 8);
+            LogDamage.flipAByteOf("flipped", log(cluster, 1).directory());
+            log(cluster, 1).zero("flipped#2.", 300, 512);
+            assertRefusedWithoutRoom(cluster);
+
+            assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
+                    .containsPattern("flipped +0 +uncertain .*LOST: .* not yet applied")
+                    .contains("raises the feature level to 4", "The recovery is complete");
+
+            cluster.restartWith(1, Map.of("feature.level", "0"));
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
+                assertThat(orders.pull("flipped", 5)).contains(0, 1, 4, 5).doesNotContain(2);
+                assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
+            }
+        }
+    }
+
+    private static void assertRefusedWithoutRoom(TestCluster cluster) throws Exception {
+        try (StoppedNode node = new StoppedNode(
+                Nodes.config(1, cluster.directory(1), cluster.settings(1)),
+                (what, cause) -> {
+                    throw new AssertionError(what, cause);
+                },
+                () -> {})) {
+            Survivor full = (Survivor) Proxy.newProxyInstance(
+                    Survivor.class.getClassLoader(), new Class<?>[] {Survivor.class}, (proxy, method, arguments) -> {
+                        assertThat(method.getName()).as("nothing is written").isEqualTo("status");
+                        return node.survivor().status().toBuilder()
+                                .setRoomBytes(4_096)
+                                .build();
+                    });
+            Coordinator coordinator = new Coordinator(full, Map.of(), new TreeSet<>(), node);
+            assertThatThrownBy(() -> coordinator.carryOut(coordinator.propose(), false))
+                    .hasMessageContaining("bytes on node 1, whose log has room for 4096");
+        }
+    }
+
+    private static void stopCaughtUp(TestCluster cluster, int... nodes) throws Exception {
+        for (int node : nodes) {
+            for (GroupId id : cluster.node(node).view().store().localGroups()) {
+                Nodes.await(
+                        "caught up",
+                        () -> cluster.node(node)
+                                .view()
+                                .store()
+                                .group(id)
+                                .map(group -> group.catchUp()
+                                        .handle((done, failure) -> failure == null)
+                                        .join())
+                                .orElse(false));
+            }
+        }
+        IntStream.of(nodes).forEach(cluster::stop);
+    }
+
+    /** As after a crash before the state's first flush. */
+    private void forgetState(TestCluster cluster, int node) throws IOException {
+        Files.move(cluster.directory(node).resolve("store/state"), dir.resolve("state" + node));
+    }
+
+    private static void makeUnusable(TestCluster cluster, GroupId id) {
+        RaftStoreOptions options =
+                RaftStoreOptions.of(cluster.directory(1).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
+        try (StoppedStore store = StoppedStore.open(
+                options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20)), (what, cause) -> {
+                    throw new AssertionError(what, cause);
+                })) {
+            store.setAside(id);
+        }
+    }
+
+    private static DamagedFiles log(TestCluster cluster, int node) {
+        return new DamagedFiles(cluster.directory(node).resolve("store/log"));
+    }
+}
