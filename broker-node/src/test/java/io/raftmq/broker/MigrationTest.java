@@ -4,22 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.migrate.Checkpoints;
 import io.raftmq.broker.migrate.FakeRocketMq;
 import io.raftmq.broker.migrate.FakeRocketMq.FakeQueue;
-import io.raftmq.client.ClientOptions;
-import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
-import io.raftmq.client.Producer;
-import io.raftmq.client.PullConsumer;
-import io.raftmq.client.PullConsumerOptions;
-import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.User;
-import io.raftmq.client.cli.RaftMqCli;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,66 +17,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code raftmq migrate} from a simulated RocketMQ, with the runbook's command lines. */
 @Tag("cluster")
-class MigrationTest {
-    private static final String ONCE = "mirror --until-caught-up";
-
-    private static Path dir;
-    private static GuardedGateway gateway;
-    private static FakeRocketMq source;
-    private static RaftMqClient client;
-    private static Checkpoints checkpoints;
-
-    private record Run(int status, String out, String err) {
-        String ok() {
-            assertThat(status).as(out + err).isZero();
-            return out;
-        }
-
-        void fails(int expected, String... parts) {
-            assertThat(err).as(out).contains(parts);
-            assertThat(status).isEqualTo(expected);
-        }
-    }
-
-    @BeforeAll
-    static void start(@TempDir Path temp) throws Exception {
-        dir = temp;
-        gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), Map.of("retention.check", "100ms"));
-        gateway.createUser("admin", true, User.Grants.NONE);
-        client = gateway.connect("admin", GuardedGateway.PASSWORD);
-        checkpoints = new Checkpoints(
-                client.admin(),
-                ClientOptions.builder(bootstrap())
-                        .credentials("admin", GuardedGateway.PASSWORD)
-                        .build());
-        source = new FakeRocketMq();
-        Files.writeString(dir.resolve("secret"), FakeRocketMq.SECRET + "\n");
-    }
-
-    @AfterEach
-    void clear() {
-        source.clear();
-        client.admin().listTopics().forEach(client.admin()::deleteTopic);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        source.close();
-        client.close();
-        gateway.close();
-    }
-
+class MigrationTest extends MigrationFixture {
     @Test
     void theRunbookMovesAGroupAndItsRetries() throws Exception {
         source.queue("orders", "a:0").range(1_000, 1_050).offsets.put("billing", 1_020L);
@@ -251,6 +187,7 @@ class MigrationTest {
         source.groups.put("holes", List.of());
         holed.offsets.put("holes", 17L);
         migrate("group holes").ok();
+        migrate("verify").fails(0, "lacks 1 message that --accept-loss skipped");
         assertThat(bodies("orders", 0).get((int) offset("holes", "orders", 0))).isEqualTo("17");
 
         sound.end = 1;
@@ -306,69 +243,5 @@ class MigrationTest {
                         + secret)
                 .fails(2, "this RaftMQ cluster itself");
         assertThat(bodies("own", 0)).containsExactly("direct");
-    }
-
-    /** The first of the page's commands that begins like this, without its source. */
-    private static String runbook(String start) throws IOException {
-        Path page = Path.of("docs/operations/migrate.md");
-        return Files.readAllLines(Files.exists(page) ? page : Path.of("..").resolve(page)).stream()
-                .filter(line -> line.matches(" {4}raftmq migrate " + start + ".*"))
-                .map(line -> line.replace("    raftmq migrate ", "").replace(" --from namesrv1:9876", ""))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static Run migrate(String line) {
-        return cli(
-                line + " --from " + source.address() + " --access-key ops --secret-key-file " + dir.resolve("secret"));
-    }
-
-    private static Run cli(String line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        String all = "migrate " + line + " --bootstrap " + bootstrap() + " --key-file " + dir.resolve("key");
-        int status = RaftMqCli.run(out, err, all.split(" "));
-        return new Run(status, out.toString(UTF_8), err.toString(UTF_8));
-    }
-
-    private static String bootstrap() {
-        return "127.0.0.1:" + gateway.node.clientPort();
-    }
-
-    /** As a RocketMQ consumer gets it. */
-    private static long offset(String group, String topic, int queue) throws IOException {
-        try (RemotingProbe probe = gateway.probe("admin")) {
-            var fields =
-                    Map.of("consumerGroup", group, "topic", topic, "queueId", "" + queue, "setZeroIfNotFound", "false");
-            return probe.ask(Command.request(14, fields)).number("offset");
-        }
-    }
-
-    private static void send(String topic) {
-        try (Producer producer = client.producer()) {
-            producer.send(Message.builder(topic).body("direct").build());
-        }
-    }
-
-    private static List<MessageView> read(String topic, int partition) {
-        TopicPartition place = new TopicPartition(topic, partition);
-        List<MessageView> messages = new ArrayList<>();
-        try (PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
-            consumer.assign(List.of(place));
-            consumer.seekToBeginning(place);
-            long count = consumer.endOffset(place) - consumer.beginningOffset(place);
-            while (messages.size() < count) {
-                messages.addAll(consumer.poll(Duration.ofSeconds(1)));
-            }
-        }
-        return messages;
-    }
-
-    private static List<String> bodies(String topic, int partition) {
-        return read(topic, partition).stream().map(MessageView::bodyAsString).toList();
-    }
-
-    private static List<String> numbers(long from, long to) {
-        return LongStream.range(from, to).mapToObj(Long::toString).toList();
     }
 }

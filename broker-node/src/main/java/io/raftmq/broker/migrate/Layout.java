@@ -7,9 +7,11 @@ import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,18 +58,29 @@ record Layout(String topic, List<Link> links, List<SourceQueue> unassigned, Map<
                 free);
     }
 
-    /** Creates or grows the topic as needed, and gives each new queue the lowest free partition. Returns all links. */
+    /** Each queue's partition. A new queue gets the lowest free one. */
+    Map<SourceQueue, Integer> assignment() {
+        Map<SourceQueue, Integer> assignment = new HashMap<>();
+        links.forEach(link -> assignment.put(link.queue(), link.partition().partition()));
+        Set<Integer> taken = new HashSet<>(assignment.values());
+        int next = 0;
+        for (SourceQueue queue : unassigned) {
+            while (!taken.add(next)) {
+                next++;
+            }
+            assignment.put(queue, next);
+        }
+        return assignment;
+    }
+
+    /** Creates or grows the topic as needed, and stores the assignment. Returns all links. */
     List<Link> assign(Source source, Target target) {
         List<Link> all = new ArrayList<>(links);
         if (!unassigned.isEmpty()) {
             TopicDescription here = ensure(target, links.size() + unassigned.size());
-            Set<Integer> taken = new HashSet<>();
-            links.forEach(link -> taken.add(link.partition().partition()));
-            int next = 0;
+            Map<SourceQueue, Integer> assignment = assignment();
             for (SourceQueue queue : unassigned) {
-                while (!taken.add(next)) {
-                    next++;
-                }
+                int next = Objects.requireNonNull(assignment.get(queue));
                 TargetPartition partition = new TargetPartition(target, here, next);
                 Position position = free.getOrDefault(next, Position.NONE).at(queue, source.start(topic, queue));
                 partition.checkpoint(position);

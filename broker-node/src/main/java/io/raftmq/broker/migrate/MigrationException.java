@@ -1,7 +1,7 @@
 package io.raftmq.broker.migrate;
 
 /** A step cannot continue, and repeating it unchanged will not help. */
-final class MigrationException extends RuntimeException {
+class MigrationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     MigrationException(String message) {

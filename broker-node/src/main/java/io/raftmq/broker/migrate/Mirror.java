@@ -1,5 +1,6 @@
 package io.raftmq.broker.migrate;
 
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
@@ -30,6 +31,7 @@ final class Mirror {
     private final Migration.MirrorOptions options;
     private final Source source;
     private final Target target;
+    private final Room room;
     private final ScheduledExecutorService workers;
     private final Map<String, Map<SourceQueue, QueueMirror>> topics = new HashMap<>();
     private final AtomicInteger running = new AtomicInteger();
@@ -46,13 +48,14 @@ final class Mirror {
         this.options = options;
         this.source = source;
         this.target = target;
+        room = new Room(target);
         workers = Executors.newScheduledThreadPool(options.parallel(), task -> new Thread(task, "mirror"));
     }
 
     /** Runs until the thread is interrupted, or until caught up if that was asked for. */
     void run() {
         try {
-            discover();
+            discover(!options.skipRoomCheck());
             long discovered = System.nanoTime();
             long reported = discovered;
             while (!options.untilCaughtUp() || running.get() > 0) {
@@ -62,7 +65,7 @@ final class Mirror {
                     reported = System.nanoTime();
                 }
                 if (!options.untilCaughtUp() && System.nanoTime() - discovered > DISCOVERY_NANOS) {
-                    attempt("the topic list", this::discover);
+                    attempt("the topic list", () -> discover(false));
                     discovered = System.nanoTime();
                 }
             }
@@ -79,10 +82,30 @@ final class Mirror {
         }
     }
 
-    private void discover() {
+    private void discover(boolean checkRoom) {
+        List<String> grown = new ArrayList<>();
+        List<TopicSurvey> surveys = new ArrayList<>();
         for (String topic : RocketMqMigration.selected(job, source)) {
-            attempt("topic " + topic, () -> follow(topic));
+            try {
+                Source.Route route = source.route(topic);
+                if (topics.getOrDefault(topic, Map.of()).keySet().containsAll(route.queues())) {
+                    failing.remove("topic " + topic);
+                    continue;
+                }
+                surveys.add(TopicSurvey.of(source, route, Layout.read(target, topic, route.queues())));
+            } catch (RaftMqException | IllegalStateException | MigrationException e) {
+                // Such as a broker that is down. The other queues are still followed, and those that fail report it.
+            }
+            grown.add(topic);
         }
+        List<String> shortages = checkRoom ? room.shortages(surveys) : List.of();
+        if (!shortages.isEmpty()) {
+            throw new MigrationException(
+                    "nothing was copied, because the backlog does not fit: " + summary(shortages)
+                            + ". Add disk space, or select fewer topics with --topic. The size is an estimate; with --skip-room-check the mirror copies until the room runs out");
+        }
+        surveys.forEach(survey -> survey.warnings().forEach(job.warn()));
+        grown.forEach(topic -> attempt("topic " + topic, () -> follow(topic)));
     }
 
     /** A second try covers a topic that another mirror has just created. */
@@ -116,12 +139,10 @@ final class Mirror {
     private void follow(String topic) {
         Map<SourceQueue, QueueMirror> known = topics.computeIfAbsent(topic, name -> new HashMap<>());
         List<SourceQueue> queues = source.route(topic).queues();
-        if (known.keySet().containsAll(queues)) {
-            return;
-        }
+
         for (Layout.Link link : Layout.read(target, topic, queues).assign(source, target)) {
             if (!known.containsKey(link.queue())) {
-                QueueMirror queue = new QueueMirror(source, link, options, job.warn());
+                QueueMirror queue = new QueueMirror(source, room, link, options, job.warn());
                 known.put(link.queue(), queue);
                 running.incrementAndGet();
                 workers.execute(new Task(queue));

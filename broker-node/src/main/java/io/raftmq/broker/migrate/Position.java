@@ -1,5 +1,7 @@
 package io.raftmq.broker.migrate;
 
+import io.raftmq.client.wire.MessageRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,58 +22,79 @@ record Position(
         long sequence,
         long offset,
         long firstDirect,
-        boolean uncertain) {
-    static final Position NONE = new Position(null, 0, 0, 0, 0, -1, false);
+        boolean uncertain,
+        History history) {
+    static final Position NONE = new Position(null, 0, 0, 0, 0, -1, false, History.EMPTY);
 
-    private static final String FORMAT = "1";
+    private static final String FORMAT = "2";
 
     static Position parse(String text) {
-        String[] parts = text.split(" ", 8);
-        if (parts.length != 8 || !parts[0].equals(FORMAT)) {
+        boolean first = text.startsWith("1 ");
+        int count = first ? 8 : 9;
+        String[] parts = text.split(" ", count);
+        if (parts.length != count || !(first || parts[0].equals(FORMAT))) {
             return NONE; // such as after an offset reset; the log has the truth
         }
         return new Position(
-                SourceQueue.parse(parts[7]),
+                SourceQueue.parse(parts[count - 1]),
                 Long.parseLong(parts[1]),
                 Integer.parseInt(parts[2]),
                 Long.parseLong(parts[3]),
                 Long.parseLong(parts[4]),
                 Long.parseLong(parts[5]),
-                Boolean.parseBoolean(parts[6]));
+                Boolean.parseBoolean(parts[6]),
+                first ? History.UNKNOWN : History.parse(parts[7]));
     }
 
     String text() {
         return FORMAT + " " + next + " " + epoch + " " + sequence + " " + offset + " " + firstDirect + " " + uncertain
-                + " " + queue;
+                + " " + history.text() + " " + queue;
     }
 
     /** Continues at another source offset. */
     Position at(SourceQueue source, long sourceOffset) {
-        return new Position(source, sourceOffset, epoch, sequence, offset, firstDirect, uncertain);
+        return new Position(source, sourceOffset, epoch, sequence, offset, firstDirect, uncertain, history);
     }
 
     /** Gives up on the removed messages. Their epoch is unknown, so the time serves as a higher one. */
     Position certain(long nowMs) {
-        return new Position(queue, next, (int) Math.max(epoch + 1L, nowMs / 60_000), 0, offset, firstDirect, false);
+        return new Position(
+                queue, next, (int) Math.max(epoch + 1L, nowMs / 60_000), 0, offset, firstDirect, false, history);
     }
 
     Position afterTrim(long logStart) {
-        return new Position(queue, next, epoch, sequence, logStart, firstDirect, true);
+        return new Position(queue, next, epoch, sequence, logStart, firstDirect, true, history);
     }
 
     Position withNextEpoch() {
-        return new Position(queue, next, epoch + 1, 0, offset, firstDirect, uncertain);
+        return new Position(queue, next, epoch + 1, 0, offset, firstDirect, uncertain, history);
     }
 
     /** Other producers' messages lie between this position and {@code end}. */
     Position afterDirect(long end) {
         return end <= offset
                 ? this
-                : new Position(queue, next, epoch, sequence, end, firstDirect < 0 ? offset : firstDirect, uncertain);
+                : new Position(
+                        queue, next, epoch, sequence, end, firstDirect < 0 ? offset : firstDirect, uncertain, history);
     }
 
-    /** A batch of copies ends at {@code end}, with the copy of source offset {@code last}. */
-    Position afterCopies(SourceQueue source, long last, int batchEpoch, long nextSequence, long end) {
-        return new Position(source, last + 1, batchEpoch, nextSequence, end, firstDirect, false);
+    Position with(History changed) {
+        return new Position(queue, next, epoch, sequence, offset, firstDirect, uncertain, changed);
+    }
+
+    /** A batch of copies ends at {@code end}. If it begins below {@link #next}, a mirror has accepted a rewind. */
+    Position afterCopies(List<MessageRecord> copies, int batchEpoch, long firstSequence, long end) {
+        long first = SourceMessage.offsetOf(copies.get(0));
+        MessageRecord last = copies.get(copies.size() - 1);
+        History before = first < next ? history.rewound(end - copies.size(), first) : history;
+        return new Position(
+                SourceMessage.queueOf(last),
+                SourceMessage.offsetOf(last) + 1,
+                batchEpoch,
+                firstSequence + copies.size(),
+                end,
+                firstDirect,
+                false,
+                before.endingWith(last));
     }
 }

@@ -5,6 +5,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.meta.model.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,9 +20,13 @@ final class QueueMirror {
     /** Keeps an idle queue's checkpoint from expiring, and ahead of retention. */
     private static final long REFRESH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    private static final long IDLE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     private final Source source;
+    private final Room room;
     private final Layout.Link link;
     private final boolean acceptLoss;
+    private final boolean acceptRewind;
     private final int batchBytes;
     private final Consumer<String> warn;
 
@@ -29,16 +34,19 @@ final class QueueMirror {
     private volatile long sourceEnd;
     private Position saved = Position.NONE;
     private long savedNanos = System.nanoTime();
+    private long checkDueNanos = System.nanoTime();
     /** The last append failed, or may have. */
     private boolean stale;
 
     /** @param caughtUp whether the step reached the source's end */
     record Step(int messages, int bytes, boolean caughtUp) {}
 
-    QueueMirror(Source source, Layout.Link link, Migration.MirrorOptions options, Consumer<String> warn) {
+    QueueMirror(Source source, Room room, Layout.Link link, Migration.MirrorOptions options, Consumer<String> warn) {
         this.source = source;
         this.link = link;
         this.warn = warn;
+        this.room = room;
+        acceptRewind = options.acceptRewind();
         acceptLoss = options.acceptLoss();
         position = link.position();
         long limit = Math.min(
@@ -63,7 +71,13 @@ final class QueueMirror {
                     + " from source offset " + position.next() + " on may be copied twice");
             position = position.certain(System.currentTimeMillis());
         }
-        Step step = copyBatch();
+        Step step;
+        try {
+            step = copyBatch();
+        } catch (RewindException e) {
+            rewind(e);
+            step = new Step(0, 0, false);
+        }
         if (refresh
                 || (!position.equals(saved)
                         && (step.caughtUp() || System.nanoTime() - savedNanos > CHECKPOINT_NANOS))) {
@@ -94,6 +108,7 @@ final class QueueMirror {
                 copy = message.copy(link.queue());
             } catch (MigrationException e) {
                 if (copies.isEmpty()) {
+                    checkContinuity();
                     skip(String.valueOf(e.getMessage()), Math.max(next + 1, reader.offset()));
                     return new Step(0, 0, false);
                 }
@@ -108,9 +123,31 @@ final class QueueMirror {
             next++;
             reader.remove();
         } while (next < reader.end() && copies.size() < MAX_BATCH_MESSAGES);
+        // After the read, so that the batch cannot come from a source that changed since the check.
+        if (!copies.isEmpty() || System.nanoTime() - checkDueNanos >= 0) {
+            checkContinuity();
+        }
         return copies.isEmpty() || append(copies, bytes)
                 ? new Step(copies.size(), bytes, next >= reader.end())
                 : new Step(0, 0, false);
+    }
+
+    private void checkContinuity() {
+        Continuity.check(source, link, position);
+        checkDueNanos = System.nanoTime() + IDLE_CHECK_NANOS;
+    }
+
+    private void rewind(RewindException evidence) {
+        if (isOvertaken()) {
+            return;
+        }
+        Position rewound = acceptRewind ? Continuity.rewind(source, link, position) : position;
+        if (rewound.next() >= position.next()) {
+            throw evidence;
+        }
+        warn.accept(link + " goes back from source offset " + position.next() + " to " + rewound.next()
+                + " because of --accept-rewind; all copies stay");
+        position = rewound;
     }
 
     private void skip(String why, long to) {
@@ -134,6 +171,7 @@ final class QueueMirror {
         if (position.sequence() == 0 && isOvertaken()) {
             return false;
         }
+        room.take(link.partition(), bytes, copies.size());
         stale = true;
         try {
             Position after = link.partition().append(position, copies, bytes);
@@ -148,8 +186,20 @@ final class QueueMirror {
             } else if (e.code() == FailureCode.UNKNOWN_PRODUCER) {
                 position = position.withNextEpoch();
                 return false;
+            } else if (e.code() == FailureCode.MESSAGE_TOO_LARGE) {
+                raiseSizeLimit(bytes);
             }
             throw e;
+        }
+    }
+
+    /** RocketMQ has acknowledged the message, so the topic must take it. The step is repeated until the leader knows the new limit. */
+    private void raiseSizeLimit(int bytes) {
+        if (link.partition()
+                .target()
+                .allowLargestMessages(link.partition().topic().name())) {
+            warn.accept(link + " has a message of " + bytes + " bytes, so the topic's limit was raised to "
+                    + TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
         }
     }
 
@@ -157,7 +207,7 @@ final class QueueMirror {
     private boolean isOvertaken() {
         Position before = position;
         position = link.partition().locate(before);
-        return position.next() != before.next() || position.uncertain();
+        return position.next() != before.next() || !position.history().equals(before.history()) || position.uncertain();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.PropertyText;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.SentMessage;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.meta.model.TopicConfig;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 
 /** A message in RocketMQ's stored form. Its body is decompressed only on demand, so that a pull's size bounds its memory. */
@@ -57,7 +59,7 @@ record SourceMessage(ByteBuffer bytes) {
         return SourceQueue.parse(origin.substring(0, origin.lastIndexOf(':')));
     }
 
-    private static String origin(MessageRecord copy) {
+    static String origin(MessageRecord copy) {
         return Objects.requireNonNull(copy.properties().get(ORIGIN), "a copy lacks the property " + ORIGIN);
     }
 
@@ -71,11 +73,38 @@ record SourceMessage(ByteBuffer bytes) {
      * @throws MigrationException if it is corrupt, or of a kind that cannot be copied
      */
     MessageRecord copy(SourceQueue queue) {
+        MessageRecord copy = checked(() -> read(queue));
+        int size = RecordBatchBuilder.sizeOf(copy);
+        if (size > TopicConfig.LARGEST_MAX_MESSAGE_BYTES) {
+            throw unreadable(
+                    "it has " + size + " bytes, and a topic takes at most " + TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
+        }
+        return copy;
+    }
+
+    /** Does not read the body. */
+    Map<String, String> properties() {
+        return checked(() -> {
+            int sysFlag = bytes.getInt(36);
+            ByteBuffer in = bytes.duplicate()
+                    .position(
+                            84 + ((sysFlag & BORN_HOST_V6) == 0 ? 0 : 12) + ((sysFlag & STORE_HOST_V6) == 0 ? 0 : 12));
+            int bodyBytes = in.getInt();
+            return propertiesAfterBody(in.position(in.position() + bodyBytes));
+        });
+    }
+
+    private Map<String, String> propertiesAfterBody(ByteBuffer in) {
+        take(in, bytes.getInt(4) == MAGIC ? in.get() & 0xFF : in.getShort()); // topic
+        return PropertyText.read(new String(take(in, in.getShort()), StandardCharsets.UTF_8));
+    }
+
+    private <T> T checked(Supplier<T> reader) {
         try {
-            return read(queue);
+            return reader.get();
         } catch (RefusedException e) {
             throw unreadable(String.valueOf(e.getMessage()));
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw unreadable("its lengths exceed its size");
         }
     }
@@ -91,8 +120,7 @@ record SourceMessage(ByteBuffer bytes) {
         int reconsumeTimes = in.getInt();
         in.getLong(); // offset of the half message
         byte[] body = take(in, in.getInt());
-        take(in, bytes.getInt(4) == MAGIC ? in.get() & 0xFF : in.getShort()); // topic
-        Map<String, String> properties = PropertyText.read(new String(take(in, in.getShort()), StandardCharsets.UTF_8));
+        Map<String, String> properties = propertiesAfterBody(in);
         CRC32 crc = new CRC32();
         crc.update(body);
         if (((int) crc.getValue() & Integer.MAX_VALUE) != bytes.getInt(8)) {

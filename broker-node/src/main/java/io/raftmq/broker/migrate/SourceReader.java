@@ -1,10 +1,13 @@
 package io.raftmq.broker.migrate;
 
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one queue of the source in order, and holds one pull. Not thread-safe. */
 final class SourceReader {
+    private static final int MAX_PULLED = 256;
+
     private final Source source;
     private final String topic;
     private final SourceQueue queue;
@@ -19,17 +22,30 @@ final class SourceReader {
         this.offset = offset;
     }
 
+    /** Visits the retained messages from an offset up to the queue's current end. */
+    static void scan(Source source, String topic, SourceQueue queue, long from, Consumer<SourceMessage> visitor) {
+        long to = source.end(topic, queue);
+        SourceReader reader = new SourceReader(source, topic, queue, Math.max(0, from));
+        while (reader.offset() < to) {
+            SourceMessage message = reader.peek();
+            if (message != null) {
+                visitor.accept(message);
+                reader.remove();
+            } else if (reader.offset() < to) {
+                throw new IllegalStateException(
+                        "RocketMQ did not deliver offset " + reader.offset() + " of " + topic + " " + queue);
+            }
+        }
+    }
+
     /** The next message that the source has, or null if it delivers none now. */
     @Nullable
     SourceMessage peek() {
         while (pulled.isEmpty()) {
-            Source.Pulled pull = source.pull(topic, queue, offset);
+            Source.Pulled pull = source.pull(topic, queue, offset, MAX_PULLED);
             end = pull.end();
             if (pull.next() < offset) {
-                throw new MigrationException(
-                        "the source's queue ends at offset " + end + ", but the mirror is at " + offset
-                                + ". If that remains after a restart of the mirror, the source lost messages or its topic was"
-                                + " recreated. To mirror it again, delete the topic here; that also deletes what producers sent here");
+                throw RewindException.shorter(topic, end, offset);
             }
             pull.messages().stream()
                     .filter(message -> message.offset() >= offset)

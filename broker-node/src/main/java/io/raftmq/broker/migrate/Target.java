@@ -7,7 +7,10 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.ClientTls;
@@ -21,13 +24,24 @@ import io.raftmq.client.routing.Routes;
 import io.raftmq.client.routing.TopicRoute;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.client.wire.proto.UnsubscribeRequest;
+import io.raftmq.client.wire.proto.UnsubscribeResponse;
+import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** Blocking native requests to the cluster that is migrated to. Thread-safe. */
 final class Target implements AutoCloseable {
@@ -112,12 +126,67 @@ final class Target implements AutoCloseable {
                 RegisterClassicGroupRequest.newBuilder().setGroup(group);
         topics.forEach(topic ->
                 request.addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic)));
-        Blocking.await(new ClusterCalls(routes, connections, threads)
-                .call(
-                        ApiKey.REGISTER_CLASSIC_GROUP,
-                        request.build(),
-                        RegisterClassicGroupResponse.parser(),
-                        options.adminTimeout()));
+        call(ApiKey.REGISTER_CLASSIC_GROUP, request.build(), RegisterClassicGroupResponse.parser());
+    }
+
+    /** Joins and leaves a shared group. Its first real consumer replaces the filters. */
+    void registerSharedGroup(String group, Collection<String> topics) {
+        Map<String, String> filters = new TreeMap<>(
+                admin.describeGroup(group).map(GroupDescription::subscriptions).orElse(Map.of()));
+        topics.forEach(topic -> filters.putIfAbsent(topic, "*"));
+        SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
+                .setGroup(group)
+                .setMember(checkpointGroup)
+                .setMode(GroupMode.SHARED);
+        filters.forEach((topic, filter) -> request.addSubscriptions(
+                Subscription.newBuilder().setTopic(topic).setFilter(filter)));
+        call(ApiKey.SUBSCRIBE, request.build(), SubscribeResponse.parser());
+        call(
+                ApiKey.UNSUBSCRIBE,
+                UnsubscribeRequest.newBuilder()
+                        .setGroup(group)
+                        .setMember(checkpointGroup)
+                        .build(),
+                UnsubscribeResponse.parser());
+    }
+
+    private <T> void call(ApiKey api, MessageLite header, Parser<T> parser) {
+        Blocking.await(
+                new ClusterCalls(routes, connections, threads).call(api, header, parser, options.adminTimeout()));
+    }
+
+    /** Creates the topic with one partition if it is missing. */
+    TargetPartition firstPartition(String topic, TopicSettings settings) {
+        try {
+            return new TargetPartition(
+                    this, admin.describeTopic(topic).orElseGet(() -> admin.createTopic(topic, 1, settings)), 0);
+        } catch (RaftMqException e) {
+            // Another command may have created it just now.
+            return new TargetPartition(this, admin.describeTopic(topic).orElseThrow(() -> e), 0);
+        }
+    }
+
+    /** Whether that changed the topic's limit. */
+    boolean allowLargestMessages(String name) {
+        TopicDescription topic = admin.describeTopic(name).orElse(null);
+        int limit = TopicConfig.LARGEST_MAX_MESSAGE_BYTES;
+        if (topic == null || Objects.equals(topic.settings().maxMessageBytes(), limit)) {
+            return false;
+        }
+        admin.alterTopic(
+                name, topic.partitions().size(), TopicSettings.defaults().withMaxMessageBytes(limit));
+        return true;
+    }
+
+    /** For what a node learns a moment after the metadata leader. */
+    void await(String what, BooleanSupplier done) {
+        long deadline = System.nanoTime() + options.adminTimeout().toNanos();
+        while (!done.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException("timed out waiting until " + what + "; try again");
+            }
+            RocketMqMigration.pause(50);
+        }
     }
 
     @Override

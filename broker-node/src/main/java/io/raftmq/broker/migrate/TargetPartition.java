@@ -5,6 +5,7 @@ import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
@@ -25,6 +26,7 @@ import io.raftmq.client.wire.proto.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,16 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
         return call(ApiKey.FETCH_OFFSET, request, FetchOffsetResponse.parser()).header();
     }
 
+    /** The next offset that a group of either kind gets; -1 if it has no position. */
+    long positionOf(String group) {
+        FetchOffsetResponse stored = offsetOf(group);
+        return stored.hasShared() ? stored.getShared().getCursor() : stored.getOffset();
+    }
+
+    TopicPartition place() {
+        return new TopicPartition(topic.name(), partition);
+    }
+
     FetchOffsetResponse bounds() {
         return offsetOf(target.checkpointGroup());
     }
@@ -75,23 +87,51 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
                 position = batch.isCopy() ? after(position, batch) : position.afterDirect(batch.end());
             }
         }
-        return position;
+        return position.history().equals(History.UNKNOWN)
+                ? position.with(History.EMPTY.endingWith(lastCopy(stored.getLogStartOffset(), position.offset())))
+                : position;
+    }
+
+    private @Nullable MessageRecord lastCopy(long start, long end) {
+        MessageRecord[] last = new MessageRecord[1];
+        long to = end;
+        for (long window = 1; last[0] == null && to > start; window *= 2) {
+            long from = Math.max(start, to - window);
+            scan(from, to, true, (offset, copy) -> {
+                last[0] = copy;
+                return true;
+            });
+            to = from;
+        }
+        return last[0];
+    }
+
+    /** Visits the copies in a range, or else the other messages, each with its offset, until the visitor returns false. */
+    void scan(long from, long to, boolean copies, BiPredicate<Long, MessageRecord> visitor) {
+        for (long offset = from; offset < to; ) {
+            for (Batch batch : fetch(offset, FETCH_BYTES)) {
+                if (batch.isCopy() == copies) {
+                    List<MessageRecord> messages = batch.messages();
+                    for (long at = Math.max(offset, batch.offset()); at < Math.min(to, batch.end()); at++) {
+                        if (!visitor.test(at, messages.get((int) (at - batch.offset())))) {
+                            return;
+                        }
+                    }
+                }
+                offset = batch.end();
+            }
+        }
     }
 
     private Position after(Position position, Batch copies) {
         BatchHeader header = copies.header();
-        MessageRecord last = copies.messages().get(header.count() - 1);
-        SourceQueue queue = SourceMessage.queueOf(last);
+        List<MessageRecord> messages = copies.messages();
+        SourceQueue queue = SourceMessage.queueOf(messages.get(0));
         if (position.queue() != null && !queue.equals(position.queue())) {
             throw new MigrationException(this + " is assigned to queue " + position.queue() + " but holds copies of "
                     + queue + "; delete the topic here and mirror it again, with one mirror");
         }
-        return position.afterCopies(
-                queue,
-                SourceMessage.offsetOf(last),
-                header.producerEpoch(),
-                header.firstSequence() + header.count(),
-                copies.end());
+        return position.afterCopies(messages, header.producerEpoch(), header.firstSequence(), copies.end());
     }
 
     void checkpoint(Position position) {
@@ -108,28 +148,49 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
     /** The position after the copies; null if the partition already has that sequence number. */
     @Nullable
     Position append(Position position, List<MessageRecord> copies, int bytes) {
-        RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT, bytes + 16 * copies.size());
-        ByteBuf batch;
-        try {
-            copies.forEach(builder::append);
-            batch = builder.buildUnstamped(
-                    bytes / copies.size() >= COMPRESS_FROM ? BatchHeader.CODEC_LZ4 : BatchHeader.CODEC_NONE);
-        } catch (RuntimeException e) {
-            builder.release();
-            throw e;
-        }
+        ByteBuf batch = batch(copies, bytes);
         RecordBatchBuilder.stamp(batch, PRODUCER_ID, position.epoch(), position.sequence());
         ProduceResponse response = target.produce(topic, partition, batch);
-        MessageRecord last = copies.get(copies.size() - 1);
         return response.getDuplicate()
                 ? null
                 : position.afterDirect(response.getBaseOffset())
                         .afterCopies(
-                                SourceMessage.queueOf(last),
-                                SourceMessage.offsetOf(last),
+                                copies,
                                 position.epoch(),
-                                position.sequence() + copies.size(),
+                                position.sequence(),
                                 response.getBaseOffset() + copies.size());
+    }
+
+    /** Stores a message that does not count as a copy, in one attempt. */
+    void send(MessageRecord message) {
+        bounds(); // finds the leader
+        ByteBuf batch = batch(List.of(message), RecordBatchBuilder.sizeOf(message));
+        RecordBatchBuilder.stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
+        target.produce(topic, partition, batch);
+    }
+
+    private static ByteBuf batch(List<MessageRecord> messages, int bytes) {
+        RecordBatchBuilder builder =
+                new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT, bytes + 16 * messages.size());
+        try {
+            messages.forEach(builder::append);
+            return builder.buildUnstamped(
+                    bytes / messages.size() >= COMPRESS_FROM ? BatchHeader.CODEC_LZ4 : BatchHeader.CODEC_NONE);
+        } catch (RuntimeException e) {
+            builder.release();
+            throw e;
+        }
+    }
+
+    /** The size of these messages as one stored batch. */
+    static int storedBytes(List<MessageRecord> messages) {
+        ByteBuf batch = batch(
+                messages, messages.stream().mapToInt(RecordBatchBuilder::sizeOf).sum());
+        try {
+            return batch.readableBytes();
+        } finally {
+            batch.release();
+        }
     }
 
     /** At least one batch, from an offset below the end. The first may begin before that offset. */

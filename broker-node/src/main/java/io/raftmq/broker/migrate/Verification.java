@@ -4,23 +4,24 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
-import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.text.Counts;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.zip.CRC32C;
+import java.util.stream.Stream;
 
-/** {@code migrate verify}: reads each queue and its copies in the range that both clusters retain. */
+/** {@code migrate verify}: decides whether RocketMQ may be switched off. */
 final class Verification {
+    private static final String ABANDONED_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
+
     private final Migration.Job job;
     private final Source source;
     private final Target target;
     private final List<String> problems = new ArrayList<>();
+    /** What is not wrong, but still needs the source. */
+    private final List<String> pending = new ArrayList<>();
+
     private final List<Object> rows = new ArrayList<>();
     private final Table table =
             new Table("TOPIC", "QUEUE", "PARTITION", "FROM", "SOURCE", "COPIES", "CHECKSUM", "LAG", "RESULT");
@@ -31,77 +32,111 @@ final class Verification {
         this.target = target;
     }
 
-    /** A count and a checksum of messages in order. It covers all fields, with the source offset among the properties. */
-    private static final class Digest {
-        private final CRC32C crc = new CRC32C();
-        private long count;
-
-        void add(MessageRecord message) {
-            List<Object> fields = Arrays.asList(
-                    message.bornMs(),
-                    message.bornHost(),
-                    message.flag(),
-                    message.reconsumeTimes(),
-                    message.uniqueId(),
-                    message.tag(),
-                    message.keys(),
-                    message.messageGroup(),
-                    new TreeMap<>(message.properties()),
-                    message.body().length);
-            crc.update(fields.toString().getBytes(StandardCharsets.UTF_8));
-            crc.update(message.body());
-            count++;
+    /** @param allowLag succeed if the copies so far are right, whatever still needs the source */
+    void run(boolean allowLag, List<String> ignoredGroups) {
+        if (source.brokers().isEmpty()) {
+            throw new MigrationException("RocketMQ's name server lists no broker");
         }
-
-        String checksum() {
-            return HexFormat.of().toHexDigits((int) crc.getValue());
+        if (job.isWhole()) {
+            RocketMqMigration.mirrored(target, source.topics())
+                    .forEach(topic -> problems.add("topic " + topic + " is mirrored, but the source does not list it"));
+        }
+        SortedSet<String> topics = allowLag
+                ? RocketMqMigration.selected(job, source)
+                : RocketMqMigration.withRetries(job, source, new SourceOffsets(source));
+        topics.retainAll(source.topics());
+        List<Comparison> comparisons = compare(topics);
+        // The comparison can take hours, so the rest follows it. The lag comes last: it shows what became due or was
+        // sent meanwhile.
+        Waiting waiting = RocketMqMigration.waiting(job, source, new SourceOffsets(source));
+        RocketMqMigration.selected(job, source).stream()
+                .filter(topic -> !topics.contains(topic))
+                .forEach(topic -> pending.add("topic " + topic + " was created during the comparison"));
+        comparisons.forEach(this::judge);
+        pending.addAll(waiting.problems());
+        pending.addAll(new GroupCheck(source, target).problems(job, ignoredGroups));
+        warnOfAbandonedTransactions();
+        List<String> reasons =
+                Stream.concat(problems.stream(), pending.stream()).toList();
+        List<String> failures = allowLag ? problems : reasons;
+        job.out()
+                .accept(Shown.of(
+                        table + "\n" + waiting + "\n" + verdict(reasons),
+                        Json.map(
+                                "queues",
+                                rows,
+                                "waitingAtSource",
+                                waiting.delayed(),
+                                "openTransactions",
+                                waiting.openTransactions(),
+                                "problems",
+                                failures,
+                                "pending",
+                                pending,
+                                "maySwitchOff",
+                                job.isWhole() && reasons.isEmpty())));
+        if (!failures.isEmpty()) {
+            throw new MigrationException("verification failed: " + Mirror.summary(failures));
         }
     }
 
-    void run(boolean allowLag) {
-        // Asked first: a message that becomes due during the comparison must show up in one of the two.
-        Long waiting = source.waiting();
-        SortedSet<String> topics = RocketMqMigration.selected(job, source);
-        if (job.topics().isEmpty() && job.groups().isEmpty()) {
-            RocketMqMigration.mirrored(target, topics)
-                    .forEach(topic -> problems.add("topic " + topic + " is mirrored, but the source does not list it"));
+    private String verdict(List<String> reasons) {
+        if (!reasons.isEmpty()) {
+            return "RocketMQ must keep running:\n  " + String.join("\n  ", reasons);
         }
+        return job.isWhole()
+                ? "RocketMQ may be switched off."
+                : "The selected topics and groups no longer need RocketMQ. Others may: verify without --topic and --group.";
+    }
+
+    private void warnOfAbandonedTransactions() {
+        for (String broker : source.brokers()) {
+            SourceQueue queue = new SourceQueue(broker, 0);
+            long count = source.end(ABANDONED_TOPIC, queue) - source.start(ABANDONED_TOPIC, queue);
+            if (count > 0) {
+                job.warn()
+                        .accept("broker " + broker + " gave up on " + Counts.of(count, "transaction") + "; they are in "
+                                + ABANDONED_TOPIC + ", which is not copied");
+            }
+        }
+    }
+
+    private List<Comparison> compare(Set<String> topics) {
+        List<Comparison> comparisons = new ArrayList<>();
         for (String topic : topics) {
             Layout layout = Layout.read(target, topic, source.route(topic).queues());
             layout.unassigned()
                     .forEach(queue -> problems.add("queue " + queue + " of topic " + topic + " is not mirrored"));
             for (Layout.Link link : layout.links()) {
                 try {
-                    compare(link, allowLag);
+                    comparisons.add(Comparison.of(source, link));
+                    Continuity.check(source, link, link.position());
                 } catch (MigrationException e) {
                     problems.add(link + ": " + e.getMessage());
                 }
             }
         }
-        job.out()
-                .accept(Shown.of(
-                        table + "\n" + RocketMqMigration.describeWaiting(waiting),
-                        Json.map("queues", rows, "waitingAtSource", waiting, "problems", problems)));
-        if (!problems.isEmpty()) {
-            throw new MigrationException("verification failed: " + Mirror.summary(problems));
-        }
+        return comparisons;
     }
 
-    private void compare(Layout.Link link, boolean allowLag) {
-        long to = link.position().next();
-        long lag = Math.max(0, source.end(link.topic(), link.queue()) - to);
-        long logStart = link.partition().bounds().getLogStartOffset();
-        long from = Math.max(
-                source.start(link.topic(), link.queue()),
-                logStart > 0 ? RocketMqMigration.firstCopy(link, logStart) : 0);
-        Digest originals = originals(link, from, to);
-        Digest copies = copies(link, logStart, from);
-        boolean equal = originals.count == copies.count && originals.checksum().equals(copies.checksum());
+    private void judge(Comparison comparison) {
+        Layout.Link link = comparison.link();
+        long lag = Math.max(
+                0, source.end(link.topic(), link.queue()) - link.position().next());
+        long from = comparison.from();
+        Digest originals = comparison.originals();
+        Digest copies = comparison.copies();
+        boolean equal = comparison.isEqual();
+        if (comparison.skipped() > 0) {
+            job.warn()
+                    .accept(link + " lacks " + Counts.of(comparison.skipped(), "message")
+                            + " that --accept-loss skipped");
+        }
         if (!equal) {
-            problems.add(link + " differs: " + originals.count + " messages with checksum " + originals.checksum()
-                    + " at the source, " + copies.count + " with " + copies.checksum() + " here");
-        } else if (lag > 0 && !allowLag) {
-            problems.add(link + " has " + Counts.of(lag, "message that is", "messages that are") + " not copied yet");
+            problems.add(link + " differs: " + originals.count() + " messages with checksum " + originals.checksum()
+                    + " at the source, " + copies.count() + " with " + copies.checksum() + " here");
+        } else if (lag > 0) {
+            pending.add(link + " has " + Counts.of(lag, "message that is", "messages that are") + " not copied yet");
         }
         String result = !equal ? "different" : lag > 0 ? "behind" : "equal";
         int partition = link.partition().partition();
@@ -110,8 +145,8 @@ final class Verification {
                 link.queue(),
                 partition,
                 from,
-                originals.count,
-                copies.count,
+                originals.count(),
+                copies.count(),
                 copies.checksum(),
                 lag,
                 result);
@@ -125,9 +160,9 @@ final class Verification {
                 "from",
                 from,
                 "sourceMessages",
-                originals.count,
+                originals.count(),
                 "copies",
-                copies.count,
+                copies.count(),
                 "sourceChecksum",
                 originals.checksum(),
                 "checksum",
@@ -135,36 +170,8 @@ final class Verification {
                 "lag",
                 lag,
                 "result",
-                result));
-    }
-
-    private Digest originals(Layout.Link link, long from, long to) {
-        Digest digest = new Digest();
-        SourceReader reader = new SourceReader(source, link.topic(), link.queue(), from);
-        while (reader.offset() < to) {
-            SourceMessage message = reader.peek();
-            if (message == null || message.offset() >= to) {
-                break;
-            }
-            digest.add(message.copy(link.queue()));
-            reader.remove();
-        }
-        return digest;
-    }
-
-    private static Digest copies(Layout.Link link, long logStart, long from) {
-        Digest digest = new Digest();
-        long end = link.position().offset();
-        for (long offset = logStart; offset < end; ) {
-            for (TargetPartition.Batch batch : link.partition().fetch(offset, TargetPartition.FETCH_BYTES)) {
-                if (batch.isCopy() && batch.end() <= end) {
-                    batch.messages().stream()
-                            .filter(copy -> SourceMessage.offsetOf(copy) >= from)
-                            .forEach(digest::add);
-                }
-                offset = batch.end();
-            }
-        }
-        return digest;
+                result,
+                "skipped",
+                comparison.skipped()));
     }
 }

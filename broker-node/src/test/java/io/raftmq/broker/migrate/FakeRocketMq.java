@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
@@ -35,6 +36,21 @@ public final class FakeRocketMq implements AutoCloseable {
 
     public final Set<String> down = ConcurrentHashMap.newKeySet();
 
+    public final Map<String, String> settings = new ConcurrentHashMap<>();
+    /** More fields of the route of {@code TOPIC@BROKER}, which replace the usual ones. */
+    public final Map<String, String> routeFields = new ConcurrentHashMap<>();
+
+    public final Set<String> inPopMode = ConcurrentHashMap.newKeySet();
+    public final Set<Integer> refusedCodes = ConcurrentHashMap.newKeySet();
+    public volatile String delayOffsets = "";
+    /** Timers before this time have been delivered. */
+    public volatile long timerTimeMs;
+
+    public volatile boolean version4;
+
+    /** What the last index query found. */
+    private volatile byte[] indexed;
+
     private final Map<String, Map<SourceQueue, FakeQueue>> topics = new ConcurrentHashMap<>();
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
@@ -51,6 +67,16 @@ public final class FakeRocketMq implements AutoCloseable {
             return this;
         }
 
+        /** Appends a message; the properties are names and values in turn. */
+        public FakeQueue add(String body, String... properties) {
+            StringBuilder text = new StringBuilder();
+            for (int i = 0; i < properties.length; i++) {
+                text.append(properties[i]).append(i % 2 == 0 ? '\1' : '\2');
+            }
+            special.put(end, stored(end, body, text.toString(), false));
+            return range(start, end + 1);
+        }
+
         /** Unless it is special, a message's body is its offset. */
         byte[] at(long offset) {
             return special.getOrDefault(
@@ -59,6 +85,7 @@ public final class FakeRocketMq implements AutoCloseable {
     }
 
     public FakeRocketMq() throws IOException {
+        clear();
         daemon(() -> {
             while (true) {
                 Socket socket = server.accept();
@@ -77,6 +104,20 @@ public final class FakeRocketMq implements AutoCloseable {
     }
 
     public void clear() {
+        settings.clear();
+        settings.putAll(Map.of(
+                "brokerClusterName",
+                "c",
+                "reviveQueueNum",
+                "2",
+                "messageDelayLevel",
+                "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h"));
+        routeFields.clear();
+        inPopMode.clear();
+        refusedCodes.clear();
+        delayOffsets = "";
+        timerTimeMs = 0;
+        version4 = false;
         topics.clear();
         groups.clear();
         down.clear();
@@ -122,7 +163,7 @@ public final class FakeRocketMq implements AutoCloseable {
     }
 
     private Command respond(Command request) {
-        if (!new RequestSigner(SECRET.getBytes(UTF_8)).verifies(request)) {
+        if (!new RequestSigner(SECRET.getBytes(UTF_8)).verifies(request) || refusedCodes.contains(request.code())) {
             return request.response(16).withRemark("bad signature");
         }
         String group = request.text("consumerGroup", "");
@@ -153,8 +194,40 @@ public final class FakeRocketMq implements AutoCloseable {
                                 each(groups.get(group), id -> "{'clientId':'" + id + "'}"));
             case 30 -> offset(request, queue(request).end);
             case 31 -> offset(request, queue(request).start);
-            case 14 -> offset(request, queue(request).offsets.get(group));
-            case 11 -> pull(request, queue(request), request.number("queueOffset"));
+            case 14 -> offset(request, queue(request).offsets.getOrDefault(group, version4 ? Long.valueOf(0) : null));
+            case 11 ->
+                version4 && request.text("topic").contains("_OP_HALF_")
+                        ? request.response(17)
+                        : request.text("topic").startsWith("SCHEDULE") && request.number("queueId") >= 18
+                                ? request.response(1).withRemark("queueId[18] is illegal")
+                                : pull(request, queue(request), request.number("queueOffset"));
+            case 321 -> {
+                indexed = queue(request).at(request.number("index"));
+                yield json(request, "{'queueData':[{'physicOffset':1}]}");
+            }
+            case 33 -> request.success().withBody(indexed);
+            case 26 ->
+                json(
+                        request,
+                        "%s",
+                        each(settings.keySet(), key -> key + "=" + settings.get(key))
+                                .replace(',', '\n'));
+            case 28 -> json(request, "{'table':{}}");
+            case 43 -> json(request, "{'offsetTable':{%s}}", offsetTable(request.text("bname")));
+            case 45 -> json(request, "{'offsetTable':{%s}}", delayOffsets);
+            case 60 ->
+                request.success()
+                        .withBody(ByteBuffer.allocate(56)
+                                .putLong(0, timerTimeMs)
+                                .putLong(16, Long.MAX_VALUE)
+                                .array());
+            case 402 ->
+                version4
+                        ? request.response(3)
+                        : json(
+                                request,
+                                "{'messageRequestModeMap':{'orders':{%s}}}",
+                                each(inPopMode, name -> name + ":{'mode':'POP'}"));
             default -> request.response(3);
         };
     }
@@ -162,10 +235,14 @@ public final class FakeRocketMq implements AutoCloseable {
     private static Command pull(Command request, FakeQueue queue, long offset) {
         long end = queue.end;
         boolean moved = offset < queue.start || offset > end;
-        long next = offset < queue.start ? queue.start : Math.min(end, offset + 32);
+        long next =
+                offset < queue.start ? queue.start : Math.min(end, offset + Math.min(32, request.number("maxMsgNums")));
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (long at = offset; !moved && at < next; at++) {
             body.writeBytes(queue.at(at));
+            if (body.size() > 256 << 10) {
+                next = at + 1;
+            }
         }
         return request.response(moved ? 21 : offset == end ? 19 : 0)
                 .withFields(Map.of("nextBeginOffset", "" + next, "maxOffset", "" + end))
@@ -173,7 +250,20 @@ public final class FakeRocketMq implements AutoCloseable {
     }
 
     private FakeQueue queue(Command request) {
-        return queue(request.text("topic"), request.text("bname") + ":" + request.text("queueId"));
+        return topics.getOrDefault(request.text("topic"), Map.of())
+                .getOrDefault(
+                        SourceQueue.parse(request.text("bname") + ":" + request.text("queueId")), new FakeQueue());
+    }
+
+    private String offsetTable(String broker) {
+        Map<String, String> table = new TreeMap<>();
+        topics.forEach((topic, queues) -> queues.forEach((id, queue) -> {
+            if (id.broker().equals(broker)) {
+                queue.offsets.forEach((group, offset) ->
+                        table.merge(topic + "@" + group, id.id() + ":" + offset, (one, other) -> one + "," + other));
+            }
+        }));
+        return each(table.keySet(), key -> "'" + key + "':{" + table.get(key) + "}");
     }
 
     private List<String> brokers() {
@@ -188,7 +278,8 @@ public final class FakeRocketMq implements AutoCloseable {
         long count = topics.get(topic).keySet().stream()
                 .filter(queue -> queue.broker().equals(broker))
                 .count();
-        return "{'brokerName':'" + broker + "','readQueueNums':" + count + ",'writeQueueNums':" + count + "}";
+        return "{'brokerName':'" + broker + "','readQueueNums':" + count + ",'writeQueueNums':" + count + ",'perm':6"
+                + routeFields.getOrDefault(topic + "@" + broker, "") + "}";
     }
 
     private static String each(Collection<String> names, Function<String, String> text) {

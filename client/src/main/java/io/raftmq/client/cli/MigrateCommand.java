@@ -125,7 +125,17 @@ final class MigrateCommand {
             @Option(
                             names = "--accept-loss",
                             description = "Report holes and unreadable messages and continue; needs --topic")
-                    boolean acceptLoss)
+                    boolean acceptLoss,
+            @Option(
+                            names = "--accept-rewind",
+                            description =
+                                    "If the source lost copied messages, copy what took their offsets; needs --topic")
+                    boolean acceptRewind,
+            @Option(
+                            names = "--skip-room-check",
+                            description =
+                                    "Start even if the backlog may not fit; the mirror still pauses when room runs out")
+                    boolean skipRoomCheck)
             throws IOException {
         if (parallel < 1 || parallel > MAX_PARALLEL) {
             throw new IllegalArgumentException("--parallel must be from 1 to " + MAX_PARALLEL);
@@ -134,32 +144,52 @@ final class MigrateCommand {
         } else if (acceptLoss && source.topics.isEmpty()) {
             throw new IllegalArgumentException(
                     "--accept-loss needs --topic, to name the topics that may lose messages");
+        } else if (acceptRewind && source.topics.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--accept-rewind needs --topic, to name the topics that may be copied again");
         }
-        var options =
-                new Migration.MirrorOptions(rate == null ? 0 : rate, parallel, interval, untilCaughtUp, acceptLoss);
+        var options = new Migration.MirrorOptions(
+                rate == null ? 0 : rate, parallel, interval, untilCaughtUp, acceptLoss, acceptRewind, skipRoomCheck);
         return run(source, groups.names, (migration, job) -> migration.mirror(job, options));
     }
 
-    @Command(description = "Copies the offsets and settings of a group whose consumers are stopped.")
+    @Command(description = "Copies the offsets, unfinished messages and retry limit of a stopped group.")
     int group(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @Mixin SourceOptions source,
             @Option(
                             names = "--allow-repeats",
                             description = "Set the offsets even if the group will receive messages again")
-                    boolean allowRepeats)
+                    boolean allowRepeats,
+            @Option(
+                            names = "--clients",
+                            paramLabel = "KIND",
+                            description = "The group's consumers: classic or grpc. Default: inferred from the source")
+                    Migration.@Nullable Clients clients)
             throws IOException {
-        return run(source, List.of(group), (migration, job) -> migration.group(job, group, allowRepeats));
+        return run(source, List.of(group), (migration, job) -> migration.group(job, group, clients, allowRepeats));
     }
 
-    @Command(description = "Reads both clusters and compares each queue's message count and checksum.")
+    @Command(description = "Compares both clusters, and exits with 0 only if RocketMQ may be switched off.")
     int verify(
             @Mixin SourceOptions source,
             @Mixin GroupOptions groups,
-            @Option(names = "--allow-lag", description = "Succeed even if the newest messages are not copied yet")
-                    boolean allowLag)
+            @Option(
+                            names = "--allow-lag",
+                            description = "Only check the copies so far: succeed even if RocketMQ is still needed")
+                    boolean allowLag,
+            @Option(
+                            names = "--ignore-group",
+                            paramLabel = "GROUP",
+                            split = ",",
+                            description = "Groups that need not move; GROUP@TOPIC for one topic of a group")
+                    @Nullable
+                    List<String> ignored)
             throws IOException {
-        return run(source, groups.names, (migration, job) -> migration.verify(job, allowLag));
+        return run(
+                source,
+                groups.names,
+                (migration, job) -> migration.verify(job, allowLag, ignored == null ? List.of() : ignored));
     }
 
     private int run(SourceOptions source, List<String> groups, BiConsumer<Migration, Migration.Job> step)

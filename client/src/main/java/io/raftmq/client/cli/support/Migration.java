@@ -30,17 +30,34 @@ public interface Migration {
             List<String> topics,
             List<String> groups,
             Consumer<Shown> out,
-            Consumer<String> warn) {}
+            Consumer<String> warn) {
+        public boolean isWhole() {
+            return topics.isEmpty() && groups.isEmpty();
+        }
+    }
+
+    /** The protocol of a group's consumers. */
+    enum Clients {
+        CLASSIC,
+        GRPC
+    }
 
     /** @param bytesPerSecond 0 for no limit */
     record MirrorOptions(
-            long bytesPerSecond, int parallel, Duration interval, boolean untilCaughtUp, boolean acceptLoss) {}
+            long bytesPerSecond,
+            int parallel,
+            Duration interval,
+            boolean untilCaughtUp,
+            boolean acceptLoss,
+            boolean acceptRewind,
+            boolean skipRoomCheck) {}
 
     void plan(Job job);
 
     void mirror(Job job, MirrorOptions options);
 
-    void group(Job job, String group, boolean allowRepeats);
+    /** Infers {@code clients} from the source if that is null. */
+    void group(Job job, String group, @Nullable Clients clients, boolean allowRepeats);
 
-    void verify(Job job, boolean allowLag);
+    void verify(Job job, boolean allowLag, List<String> ignoredGroups);
 }
