@@ -81,6 +81,8 @@
     <test.jvm.seconds>1800</test.jvm.seconds>
     <!-- Test JVMs are short-lived and share the cores with the nodes that they start: the C2 JIT does not pay off. -->
     <test.jvm.jit>-XX:TieredStopAtLevel=1</test.jvm.jit>
+    <!-- Otherwise Surefire walks the stack for every line that a test logs. -->
+    <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
     <!-- Set by JaCoCo in the profile "coverage". -->
     <jacoco.args />
     <!-- Set by the profile "prebuilt". -->

@@ -25,10 +25,16 @@ final class Mqadmin {
         OutputStream byThread = new OutputStream() {
             @Override
             public void write(int b) {
+                write(new byte[] {(byte) b}, 0, 1);
+            }
+
+            // Surefire sends each write to Maven. Byte by byte, that stalls the clients' event loops, which log here.
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
                 if (CAPTURED.get() == null) {
-                    console.write(b);
+                    console.write(bytes, offset, length);
                 } else {
-                    CAPTURED.get().write(b);
+                    CAPTURED.get().write(bytes, offset, length);
                 }
             }
         };

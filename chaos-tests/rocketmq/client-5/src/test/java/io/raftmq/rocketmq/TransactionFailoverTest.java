@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
@@ -61,7 +62,10 @@ class TransactionFailoverTest {
             }
             producer.shutdown();
 
-            List<MessageExt> received = Clients.collect(clients.pushConsumer(name("billing"), topic, "*"));
+            DefaultMQPushConsumer consumer = clients.pushConsumer(name("billing"), topic, "*");
+            // The client's start() throws if the name server that it picks first is down.
+            consumer.setNamesrvAddr(broker.values("namesrv").get(2));
+            List<MessageExt> received = Clients.collect(consumer);
             await("the message of each partition", () -> received.size() >= 6);
             assertThat(received).extracting(MessageExt::getQueueId).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
         }
