@@ -50,7 +50,7 @@
               <testIncludes>
                 <testInclude>io/raftmq/chaos/release/ReleaseBuild.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>
-                <testInclude>io/raftmq/rocketmq/Broker.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/Broker*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/ChaosRun.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/ClientEnvironment.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/GuardedBroker.java</testInclude>

@@ -98,7 +98,7 @@
                     </compileSourceRoots>
                     <testIncludes>
                       <testInclude>io/raftmq/rocketmq/spring/*.java</testInclude>
-                      <testInclude>io/raftmq/rocketmq/Broker.java</testInclude>
+                      <testInclude>io/raftmq/rocketmq/Broker*.java</testInclude>
                       <testInclude>io/raftmq/rocketmq/ClientEnvironment.java</testInclude>
                     </testIncludes>
                   </configuration>

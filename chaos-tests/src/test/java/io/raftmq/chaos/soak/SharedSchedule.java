@@ -55,7 +55,7 @@ record SharedSchedule(
         SoakReport told = RESUME ? SoakReport.goOn(report, identity) : SoakReport.begin(report, identity);
         progress.alsoTo(report.resolve("progress.txt"));
         RoundPlan first = new RoundPlan(1, SEED, can.possible(), workloads, ROUND, ROUND_LENGTH, PACE);
-        ClassArchive.make(directory.resolve("classes"));
+        ClassArchive.make(Path.of("target", "class-archive").toAbsolutePath());
         long begin = System.nanoTime();
         try (ProcessCluster cluster = ProcessCluster.equipped(
                 directory.resolve("nodes"),

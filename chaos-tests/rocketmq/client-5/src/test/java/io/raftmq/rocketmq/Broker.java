@@ -155,7 +155,7 @@ public final class Broker implements AutoCloseable {
         builder.environment().putAll(environment);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         builder.environment().put("RAFTMQ_START_SECONDS", "240");
-        builder.environment().putIfAbsent("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1");
+        builder.environment().computeIfAbsent("RAFTMQ_JVM_OPTS", name -> BrokerClasses.jvmOptions(DEPLOY));
         try {
             Process process = builder.start();
             String output =
@@ -173,7 +173,7 @@ public final class Broker implements AutoCloseable {
      * Below the range from which the system takes ports for outgoing connections. No node uses the base port itself, so a socket
      * on it reserves the block against clusters that start at the same time, in this JVM or another.
      */
-    private static int freeBasePort() {
+    static int freeBasePort() {
         for (int base = 12_000; base < 20_000; base += 200) {
             if (reserve(base) && IntStream.rangeClosed(base + 1, base + 29).allMatch(Broker::isFree)) {
                 return base;
