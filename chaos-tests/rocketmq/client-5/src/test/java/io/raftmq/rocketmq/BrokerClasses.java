@@ -26,7 +26,8 @@ final class BrokerClasses {
             return C1_ONLY; // the scripts split the variable at spaces
         }
         File[] jars = deploy.resolve("target/lib").toFile().listFiles();
-        if (Arrays.stream(jars).anyMatch(jar -> jar.lastModified() > archive.toFile().lastModified())) {
+        if (Arrays.stream(jars)
+                .anyMatch(jar -> jar.lastModified() > archive.toFile().lastModified())) {
             try {
                 create(deploy, archive);
             } catch (IOException e) {
@@ -52,7 +53,8 @@ final class BrokerClasses {
                         "grpc.port=0",
                         "rocketmq.namesrv.port=0",
                         "rocketmq.broker.port=0"));
-        ProcessBuilder builder = new ProcessBuilder(deploy.resolve("raftmq").toString(), "server", "--config", config.toString())
+        ProcessBuilder builder = new ProcessBuilder(
+                        deploy.resolve("raftmq").toString(), "server", "--config", config.toString())
                 .redirectErrorStream(true);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         builder.environment().put("RAFTMQ_LOG_LEVEL", "INFO");
