@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/operations/kubernetes.md against a real API server, with local processes in place of containers. */
@@ -93,6 +95,7 @@ class HelmChartIT {
     }
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES) // starts many JVMs in turn, beside other lanes
     void theRenderedPodsFormOneClusterThatScalesOutAndIn() throws Exception {
         shell = controlPlane.namespace("mq");
         int base = FreePorts.base();

@@ -131,6 +131,7 @@ final class LocalPods implements AutoCloseable {
         environment.put("RAFTMQ_COMMAND", DEPLOY.resolve("raftmq").toString());
         environment.put("RAFTMQ_LIB", lib.toString());
         environment.put("RAFTMQ_NO_BUILD", "1");
+        environment.put("RAFTMQ_CLASS_CACHE", "off"); // each run has a new class path, and would build it again
         environment.put(
                 "JAVA_TOOL_OPTIONS",
                 "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts + " -Djava.io.tmpdir=" + root.resolve("tmp")

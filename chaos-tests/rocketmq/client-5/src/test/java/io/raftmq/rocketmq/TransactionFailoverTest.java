@@ -24,8 +24,10 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** Transactions while nodes die and restart. */
+/** Transactions while nodes die and restart. Isolated, because its node starts would starve the shared cluster. */
+@Isolated
 class TransactionFailoverTest {
     private static final int MESSAGES = 16;
 
