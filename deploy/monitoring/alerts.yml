@@ -119,9 +119,27 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has used {{ $value }} % of its disk, or of log.max.bytes
           description: >-
-            Sends are refused at 92 %. Old messages are already being deleted before their retention ends, and that is not enough.
+            At 92 % sends that need this node for a quorum are refused. If most nodes are this full, messages may already be deleted early.
             Unlike in df, space that the file system reserves counts as used.
-            Delete other files from the disk, or add space. Do not restart the node until then. See docs/operations/recovery.md#a-full-disk.
+            Delete other files from the disk, or add space. Do not restart the node until then. See docs/operations/disk-space.md.
+
+      - alert: RaftmqDiskFilling
+        expr: raftmq_disk_time_left_seconds < 21600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} is short of disk space, or will be within six hours
+          description: >-
+            Add space, or shorten retention ("raftmq topic alter"). See docs/operations/disk-space.md.
+
+      - alert: RaftmqReplicasWaitForSpace
+        expr: raftmq_disk_waiting_replicas > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has {{ $value }} replicas that are paused or wait to be copied back
+          description: >-
+            They continue when they fit on its disk. Until then stop no other node. See docs/operations/disk-space.md.
 
       - alert: RaftmqDiskHangs
         expr: raftmq_disk_stalled_seconds > 10
@@ -173,7 +191,7 @@ groups:
           summary: Messages are being deleted before group {{ $labels.group }} consumes them
           description: >-
             Its lag exceeds the topic's retention or the disk's capacity. Increase retention ("raftmq topic alter"),
-            or consume faster. Delete the group if it is unused. See docs/operations/recovery.md#a-full-disk.
+            or consume faster. Delete the group if it is unused. See docs/operations/disk-space.md.
 
       - alert: RaftmqDeadLetters
         expr: sum by (job) (increase(raftmq_dead_letters_buried_total[10m])) > 0

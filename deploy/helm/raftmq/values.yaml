@@ -78,6 +78,7 @@ external:
     grpc: 30400
 
 # Further node settings, such as topic.retention.time: 7d. See docs/reference/configuration.md.
+# In production add disk.full.policy: refuse, so that full disks delete no unconsumed message.
 config: {}
 
 resources:

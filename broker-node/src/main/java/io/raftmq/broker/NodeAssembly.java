@@ -17,6 +17,9 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.disk.ClusterDisks;
+import io.raftmq.broker.disk.DiskPressure;
+import io.raftmq.broker.disk.SendGate;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
@@ -219,9 +222,17 @@ final class NodeAssembly {
         MetadataService meta = storage.meta();
         BrokerCounters counters = new BrokerCounters();
         DiskWatch disk = new DiskWatch(
-                new FileSystemSpace(config.dataDir()), config.storage(), store::stats, network.server()::requestBytes);
+                new FileSystemSpace(config.dataDir()),
+                config.storage(),
+                store::stats,
+                store.logSpace()::reclaimableBytes,
+                network.server()::requestBytes);
         OverrideFeed.start(settings, meta, network.server(), store, disk);
-        disk.look();
+        Partitions partitions = new Partitions();
+        ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
+        DiskPressure pressure =
+                closing.add(new DiskPressure(disk, disks, store, partitions, network.links(), settings, meta::image));
+        pressure.start();
         Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
         NodeAgent agent = closing.add(
                 new NodeAgent(
@@ -230,11 +241,12 @@ final class NodeAssembly {
                         storage.metaForwarder(),
                         storage.timer(),
                         disk::usedPercent,
+                        pressure::usage,
                         () -> meta.image().index(),
                         quarantine::damaged,
                         stopNode),
                 NodeAgent::close);
-        Partitions partitions = new Partitions();
+
         PartitionHost host = closing.add(new PartitionHost(
                 store,
                 storage.self(),
@@ -243,6 +255,7 @@ final class NodeAssembly {
                 partitions,
                 new PartitionReports(config.nodeId(), agent::epoch, storage.metaForwarder(), storage.timer()),
                 disk,
+                disks,
                 quarantine,
                 meta::image,
                 agent::epoch));
@@ -253,8 +266,8 @@ final class NodeAssembly {
             network.addresses().update(image);
         });
         Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
-        Stats stats = closing.add(new Stats(
-                new StatsSources(config, meta::image, store, partitions, quarantine, disk, counters, network.links())));
+        Stats stats = closing.add(new Stats(new StatsSources(
+                config, meta::image, store, partitions, quarantine, disk, pressure, counters, network.links())));
         stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(
                 agent,
@@ -270,7 +283,7 @@ final class NodeAssembly {
                         store.scrubber(),
                         counters,
                         quotas,
-                        disk::admits,
+                        new SendGate(disk, disks),
                         disk::usedPercent,
                         network.server()::openConnections,
                         System::nanoTime),
@@ -285,6 +298,7 @@ final class NodeAssembly {
                         quotas,
                         network.access(),
                         disk,
+                        pressure,
                         stats,
                         agent::epoch,
                         () -> startedGateway,
@@ -359,6 +373,8 @@ final class NodeAssembly {
                         new ListAuditHandler(hosting.services(), audit),
                         ApiKey.GATEWAY,
                         peers::handle,
+                        ApiKey.DISK_STATUS,
+                        hosting.view().pressure()::handle,
                         ApiKey.NODE_STATS,
                         hosting.view().stats()::handle,
                         ApiKey.NODE_DIAGNOSTICS,

@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
+import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.identity.Founder;
 import io.raftmq.broker.identity.Identity;
 import io.raftmq.client.wire.proto.LeaderHint;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Says in the other modules' words what the configuration and the identity say. */
 final class Startup {
-    private static final long MIN_FREE_BYTES = 256L << 20;
+
     private static final long EXTENT_BYTES = 32L << 20;
 
     private Startup() {}
@@ -67,7 +68,7 @@ final class Startup {
         long maxBytes = storage.maxBytes() < 0 ? Long.MAX_VALUE : storage.maxBytes();
         CommitLogOptions log = options.commitLog()
                 .withSegments(storage.segmentBytes(), Math.min(EXTENT_BYTES, storage.segmentBytes()))
-                .withLimits(maxBytes, MIN_FREE_BYTES, BrokerConfig.Storage.RESERVED_SEGMENTS)
+                .withLimits(maxBytes, DiskWatch.MIN_FREE_BYTES, BrokerConfig.Storage.RESERVED_SEGMENTS)
                 .withSpareBytes(storage.spareBytes())
                 .withDirect(storage.direct());
         TransportOptions transport = options.transport()

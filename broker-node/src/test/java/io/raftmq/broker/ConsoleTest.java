@@ -11,6 +11,7 @@ import io.raftmq.broker.http.Route;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
@@ -191,7 +192,11 @@ class ConsoleTest {
                 "max-message-bytes",
                 "1MiB",
                 "dedupe-window",
-                "1h");
+                "1h",
+                "disk-full-policy",
+                "REFUSE");
+        assertThat(admin.describeTopic("life").orElseThrow().settings().diskFullPolicy())
+                .isEqualTo(DiskFullPolicy.REFUSE);
         assertThat(admin.describeTopic("life").orElseThrow().settings().retentionBytes())
                 .isEqualTo(1L << 30);
         producer.send(Message.builder("life").body("x").build());
@@ -448,6 +453,8 @@ class ConsoleTest {
         act("node-scrub", "node", 1, "rate", "100MiB");
         assertThat(admin.scrubStatus(1)).isPresent();
         act("node-undrain", "node", 1);
+        act("disk-policy", "policy", "refuse");
+        assertThat(admin.nodeSettings(1).toString()).contains("disk.full.policy, value=refuse");
         // A single node has nowhere to move anything.
         assertThat(refused("node-drain", "node", 1, "confirm", 1)).contains("notice bad");
         assertThat(refused("node-remove", "node", 1, "confirm", 1)).contains("notice bad");

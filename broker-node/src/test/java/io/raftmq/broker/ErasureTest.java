@@ -9,6 +9,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.FileSystemSpace;
 import io.raftmq.broker.host.PartitionHost;
+import io.raftmq.broker.host.PeerSpace;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -129,7 +130,8 @@ class ErasureTest {
                 services,
                 partitions,
                 new PartitionReports(NODE, () -> 0, gateway, timer),
-                new DiskWatch(new FileSystemSpace(dir), config.storage(), store::stats, () -> 0),
+                new DiskWatch(new FileSystemSpace(dir), config.storage(), store::stats, () -> 0, () -> 0),
+                PeerSpace.AMPLE,
                 new Quarantine(NODE, store::localGroups, () -> image),
                 () -> image,
                 () -> EPOCH));

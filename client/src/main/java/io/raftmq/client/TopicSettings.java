@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxMessageBytes the maximum message size; default 4 MiB
  * @param dedupeWindow how long a {@link Message#dedupeKey} is remembered, 1 s to 7 days; default 4 h. An increase
  *     applies only to new keys
+ * @param diskFullPolicy whether unconsumed messages may be deleted when disks fill up; requires feature level 4.
+ *     Null in the description of a topic that follows the cluster
  */
 public record TopicSettings(
         @Nullable Integer replicationFactor,
@@ -22,9 +24,21 @@ public record TopicSettings(
         @Nullable Long retentionBytes,
         @Nullable FlushMode flush,
         @Nullable Integer maxMessageBytes,
-        @Nullable Duration dedupeWindow) {
+        @Nullable Duration dedupeWindow,
+        @Nullable DiskFullPolicy diskFullPolicy) {
 
     private static final TopicSettings DEFAULTS = new TopicSettings(null, null, null, null, null, null);
+
+    /** Leaves the disk-full policy null. */
+    public TopicSettings(
+            @Nullable Integer replicationFactor,
+            @Nullable Duration retention,
+            @Nullable Long retentionBytes,
+            @Nullable FlushMode flush,
+            @Nullable Integer maxMessageBytes,
+            @Nullable Duration dedupeWindow) {
+        this(replicationFactor, retention, retentionBytes, flush, maxMessageBytes, dedupeWindow, null);
+    }
 
     /** Returns settings in which every component is null. */
     public static TopicSettings defaults() {
@@ -32,26 +46,37 @@ public record TopicSettings(
     }
 
     public TopicSettings withReplicationFactor(int value) {
-        return new TopicSettings(value, retention, retentionBytes, flush, maxMessageBytes, dedupeWindow);
+        return new TopicSettings(
+                value, retention, retentionBytes, flush, maxMessageBytes, dedupeWindow, diskFullPolicy);
     }
 
     public TopicSettings withRetention(Duration value) {
-        return new TopicSettings(replicationFactor, value, retentionBytes, flush, maxMessageBytes, dedupeWindow);
+        return new TopicSettings(
+                replicationFactor, value, retentionBytes, flush, maxMessageBytes, dedupeWindow, diskFullPolicy);
     }
 
     public TopicSettings withRetentionBytes(long value) {
-        return new TopicSettings(replicationFactor, retention, value, flush, maxMessageBytes, dedupeWindow);
+        return new TopicSettings(
+                replicationFactor, retention, value, flush, maxMessageBytes, dedupeWindow, diskFullPolicy);
     }
 
     public TopicSettings withFlush(FlushMode value) {
-        return new TopicSettings(replicationFactor, retention, retentionBytes, value, maxMessageBytes, dedupeWindow);
+        return new TopicSettings(
+                replicationFactor, retention, retentionBytes, value, maxMessageBytes, dedupeWindow, diskFullPolicy);
     }
 
     public TopicSettings withMaxMessageBytes(int value) {
-        return new TopicSettings(replicationFactor, retention, retentionBytes, flush, value, dedupeWindow);
+        return new TopicSettings(
+                replicationFactor, retention, retentionBytes, flush, value, dedupeWindow, diskFullPolicy);
     }
 
     public TopicSettings withDedupeWindow(Duration value) {
-        return new TopicSettings(replicationFactor, retention, retentionBytes, flush, maxMessageBytes, value);
+        return new TopicSettings(
+                replicationFactor, retention, retentionBytes, flush, maxMessageBytes, value, diskFullPolicy);
+    }
+
+    public TopicSettings withDiskFullPolicy(DiskFullPolicy value) {
+        return new TopicSettings(
+                replicationFactor, retention, retentionBytes, flush, maxMessageBytes, dedupeWindow, value);
     }
 }

@@ -120,6 +120,16 @@ public interface RaftGroup {
         return lag(peer).filter(entries -> entries <= 1_000).isPresent();
     }
 
+    /** Leader only. Whether {@code peer} is reachable and has stored all but the entries of the last second or two. */
+    default boolean keepsUp(PeerAddress peer) {
+        return isCaughtUp(peer);
+    }
+
+    /** False if the failure detector suspects the node of {@code peer}. */
+    default boolean isReachable(PeerAddress peer) {
+        return true;
+    }
+
     /**
      * The log index of the configuration that {@link #membership} shows, which never decreases within a group. -1 if the leader of
      * {@code term} did not append it; 0 if unknown.

@@ -37,6 +37,7 @@ final class LabeledMetrics implements MultiCollector {
         Families families = new Families();
         addRequests(families);
         addElections(families);
+        SpaceMetrics.add(families, node);
         try {
             addReported(families, node.stats().local().get(WAIT_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.disk.DiskPressure;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.host.DiskWatch;
@@ -42,6 +43,7 @@ public record NodeView(
         Quotas quotas,
         Access access,
         DiskWatch disk,
+        DiskPressure pressure,
         Stats stats,
         LongSupplier epoch,
         Supplier<Optional<RemotingGateway>> rocketMq,

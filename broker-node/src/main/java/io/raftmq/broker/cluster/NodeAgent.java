@@ -3,6 +3,7 @@ package io.raftmq.broker.cluster;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DamagedReplica;
+import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
@@ -46,6 +47,7 @@ public final class NodeAgent {
     private final MetadataForwarder gateway;
     private final ScheduledExecutorService timer;
     private final IntSupplier diskUsedPercent;
+    private final Supplier<DiskUsage> diskUsage;
     private final LongSupplier metadataIndex;
     private final Supplier<Set<GroupId>> damaged;
     private final Consumer<String> stopNode;
@@ -67,6 +69,7 @@ public final class NodeAgent {
             MetadataForwarder gateway,
             ScheduledExecutorService timer,
             IntSupplier diskUsedPercent,
+            Supplier<DiskUsage> diskUsage,
             LongSupplier metadataIndex,
             Supplier<Set<GroupId>> damaged,
             Consumer<String> stopNode) {
@@ -75,6 +78,7 @@ public final class NodeAgent {
         this.gateway = gateway;
         this.timer = timer;
         this.diskUsedPercent = diskUsedPercent;
+        this.diskUsage = diskUsage;
         this.metadataIndex = metadataIndex;
         this.damaged = damaged;
         this.stopNode = stopNode;
@@ -142,6 +146,7 @@ public final class NodeAgent {
                 .setNodeId(registration.getNode().getId())
                 .setEpoch(epoch)
                 .setDiskUsedPercent(diskUsedPercent.getAsInt())
+                .setDisk(diskUsage.get())
                 .setMetadataIndex(metadataIndex.getAsLong())
                 .setMaxReplicas(registration.getNode().getMaxReplicas())
                 .addAllDamaged(damagedReplicas())

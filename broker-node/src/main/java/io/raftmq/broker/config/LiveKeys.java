@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 /** The settings that can be overridden while a node runs, and their valid values. Never add a path, a key or an access setting. */
 public final class LiveKeys {
     static final List<String> LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
+    static final List<String> DISK_POLICIES = List.of("delete", "refuse");
 
     /** Followed by the name of a logger. */
     static final String LOGGER = "log.level.";
@@ -35,7 +36,9 @@ public final class LiveKeys {
     private LiveKeys() {}
 
     static boolean isLive(String key) {
-        return isLogLevel(key) || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
+        return isLogLevel(key)
+                || key.equals(Setting.DISK_FULL_POLICY.key())
+                || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
     }
 
     static boolean isLogLevel(String key) {
@@ -68,11 +71,9 @@ public final class LiveKeys {
             throw refusal(key, "a value has at most " + MAX_CHARS + " characters");
         }
         if (isLogLevel(key)) {
-            String level = text.strip().toLowerCase(Locale.ROOT);
-            if (!LEVELS.contains(level)) {
-                throw refusal(key, "'" + text + "' is not one of " + String.join(", ", LEVELS));
-            }
-            return level;
+            return oneOf(key, text, LEVELS);
+        } else if (key.equals(Setting.DISK_FULL_POLICY.key())) {
+            return oneOf(key, text, DISK_POLICIES);
         }
         Setting setting = Setting.of(key).orElseThrow();
         long number;
@@ -91,6 +92,14 @@ public final class LiveKeys {
             throw refusal(key, "must be at least 1MiB, or 0 for no limit");
         }
         return setting.kind().text(number);
+    }
+
+    private static String oneOf(String key, String text, List<String> choices) throws ConfigException {
+        String choice = text.strip().toLowerCase(Locale.ROOT);
+        if (!choices.contains(choice)) {
+            throw refusal(key, "'" + text + "' is not one of " + String.join(", ", choices));
+        }
+        return choice;
     }
 
     private static ConfigException refusal(String key, String why) {

@@ -316,14 +316,22 @@ public enum Setting {
             "85",
             1,
             100,
-            "Disk usage at which the oldest messages are deleted before their retention time ends."),
+            "Disk usage at which a node is short of space: it hands over its leaderships and takes no copies. Messages are"
+                    + " deleted before their retention ends only where a majority of the replicas is short."),
     DISK_REFUSE_PERCENT(
             "disk.refuse.percent",
             ValueKind.INTEGER,
             "92",
             1,
             100,
-            "Disk usage at which sends are refused with DISK_FULL; reads, acks and votes continue."),
+            "Disk usage at which a node is full. A partition that has no quorum without full nodes refuses sends with"
+                    + " DISK_FULL; reads, acks and votes continue."),
+    DISK_FULL_POLICY(
+            "disk.full.policy",
+            ValueKind.TEXT,
+            "delete",
+            "When a majority is short of space and deleting consumed messages is not enough: delete (the oldest unconsumed"
+                    + " messages go too) or refuse (they stay, and sends fail at disk.refuse.percent). A topic can override it."),
 
     TOPIC_RETENTION_TIME(
             "topic.retention.time",

@@ -211,10 +211,17 @@ final class SettingValues {
 
     /** One of the choices; the first when the text is none of them (which is among the problems then). */
     String oneOf(Setting setting, List<String> choices) {
-        String text = text(setting);
-        String lower = text.toLowerCase(Locale.ROOT);
         // The first choice turns the feature off. "true" could mean any of the others.
-        String choice = lower.matches("false|no|off|none") ? choices.get(0) : lower;
+        if (text(setting).matches("(?i)false|no|off|none")) {
+            texts.put(setting, choices.get(0));
+        }
+        return exactlyOneOf(setting, choices);
+    }
+
+    /** As {@link #oneOf}, where no choice means "off". */
+    String exactlyOneOf(Setting setting, List<String> choices) {
+        String text = text(setting);
+        String choice = text.toLowerCase(Locale.ROOT);
         if (choices.contains(choice)) {
             texts.put(setting, choice);
             return choice;

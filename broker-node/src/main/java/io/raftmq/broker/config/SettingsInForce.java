@@ -69,6 +69,12 @@ public final class SettingsInForce {
         return (int) number(setting);
     }
 
+    /** Whether {@code disk.full.policy} lets unconsumed messages be deleted. */
+    public boolean deletesUnconsumed() {
+        ConfigEntry policy = entries.get(Setting.DISK_FULL_POLICY.key());
+        return policy == null || policy.getValue().equals("delete");
+    }
+
     /** The overridden log levels by logger name; the root logger's name is empty. */
     public Map<String, String> logLevels() {
         return overrides()
@@ -96,6 +102,12 @@ public final class SettingsInForce {
         if (isLowered(Setting.DISK_REFUSE_PERCENT, before) && number(Setting.DISK_REFUSE_PERCENT) <= diskUsedPercent) {
             hazards.add("the disk is " + diskUsedPercent + " % full, so disk.refuse.percent="
                     + number(Setting.DISK_REFUSE_PERCENT) + " would refuse all sends");
+        }
+        if (deletesUnconsumed()
+                && !before.deletesUnconsumed()
+                && number(Setting.DISK_TRIM_PERCENT) <= diskUsedPercent) {
+            hazards.add("the disk is " + diskUsedPercent
+                    + " % full, so disk.full.policy=delete could delete unconsumed messages now");
         }
         long limit = number(Setting.NET_MAX_CONNECTIONS);
         long forClients = limit - limit / 16; // the rest is reserved for other nodes

@@ -48,7 +48,10 @@ final class UnknownKeys {
             case "filereservedtime" -> "topic.retention.time, with a unit";
             case "deletewhen" -> "retention.check";
             case "mappedfilesizecommitlog", "mapedfilesizecommitlog" -> "log.segment.bytes";
-            case "diskmaxusedspaceratio" -> "disk.trim.percent";
+            case "diskmaxusedspaceratio" -> NO_SETTING + "expired messages are deleted at any disk usage";
+            case "diskspacecleanforciblyratio" -> "disk.trim.percent";
+            case "diskspacewarninglevelratio" -> "disk.refuse.percent";
+            case "cleanfileforciblyenable" -> "disk.full.policy";
             case "autocreatetopicenable" -> "topic.auto-create";
             case "defaulttopicqueuenums" -> "topic.partitions";
             case "transactioncheckinterval" -> "rocketmq.transaction-check-interval";

@@ -2,6 +2,7 @@ package io.raftmq.broker.host;
 
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.placement.Repair;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.RaftStore;
 import java.util.Set;
@@ -36,6 +37,13 @@ final class ErasureCheck {
             kept.remove(id);
         }
         return kept.contains(id);
+    }
+
+    /** Whether a majority of the partition's replicas is alive. Until it is, a copy that was given up may be needed for a recovery. */
+    static boolean isHeldElsewhere(MetadataImage image, GroupId id) {
+        return image.partition(id)
+                .map(partition -> Repair.hasMajority(image, partition))
+                .orElse(true);
     }
 
     /** Checks a stopped replica. Topics with {@code flush=async} are exempt: they may lose their last entries by design. */

@@ -55,4 +55,8 @@ final class LeadAttempts {
     void forget(Predicate<GroupId> gone) {
         leads.keySet().removeIf(gone);
     }
+
+    void reset(GroupId id) {
+        leads.remove(id);
+    }
 }

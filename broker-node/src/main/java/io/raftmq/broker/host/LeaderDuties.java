@@ -10,10 +10,7 @@ import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.placement.LeaderBalance;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.SpareEntries;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -29,31 +26,22 @@ final class LeaderDuties {
 
     private final int nodeId;
     private final Partitions partitions;
-    private final DiskWatch disk;
+    private final PeerSpace peers;
     private final MembershipMover mover;
     private final DeletedGroups deletedGroups = new DeletedGroups();
-    private final EndsOfOldest oldest;
+
     private final LongSupplier monotonicNanos;
     private final LeadAttempts attempts = new LeadAttempts();
     private final TransferRound round = new TransferRound();
 
-    /** See {@link io.raftmq.store.raft.RaftStore#endsOfOldest}. */
-    interface EndsOfOldest {
-        Map<GroupId, Long> apply(Map<GroupId, SpareEntries> spare, long bytes);
-    }
-
     LeaderDuties(
-            int nodeId,
-            Partitions partitions,
-            PartitionReports reports,
-            DiskWatch disk,
-            EndsOfOldest oldest,
-            LongSupplier monotonicNanos) {
+            int nodeId, Partitions partitions, PartitionReports reports, PeerSpace peers, LongSupplier monotonicNanos) {
+
         this.nodeId = nodeId;
         this.partitions = partitions;
-        this.mover = new MembershipMover(nodeId, reports::report);
-        this.disk = disk;
-        this.oldest = oldest;
+        this.mover = new MembershipMover(nodeId, peers, reports::report);
+        this.peers = peers;
+
         this.monotonicNanos = monotonicNanos;
     }
 
@@ -105,6 +93,10 @@ final class LeaderDuties {
             return true;
         }
         for (LeaderBalance.Transfer transfer : due) {
+            if (!peers.mayLead(transfer.to())) {
+                attempts.reset(transfer.group()); // the lead returns as soon as there is room
+                continue;
+            }
             PartitionRuntime runtime = partitions.get(transfer.group());
             RaftGroup group = runtime == null ? null : runtime.group();
             if (runtime != null
@@ -125,7 +117,7 @@ final class LeaderDuties {
 
     /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */
     void applyRetention(MetadataImage image, Predicate<GroupId> whose) {
-        Map<GroupId, Long> pressedBelow = pressedBelow(disk.bytesToFree());
+
         for (PartitionRuntime runtime : partitions.all()) {
             if (!whose.test(runtime.id())) {
                 continue;
@@ -136,37 +128,9 @@ final class LeaderDuties {
             RaftGroup group = runtime.group();
             if (config != null && group != null) {
                 runtime.applyRetention(
-                        new Retention(
-                                config.retentionMs(),
-                                config.retentionBytes(),
-                                pressedBelow.getOrDefault(group.id(), 0L)),
+                        new Retention(config.retentionMs(), config.retentionBytes(), 0),
                         Subscribers.of(image, runtime.id().topicUid()));
             }
         }
-    }
-
-    /**
-     * What to let go of before its time: the oldest messages on this node, whoever's they are. Only leaders decide that, so
-     * this node sees to the share of what it leads; the rest is for the other leaders, whose disks fill up alike.
-     */
-    private Map<GroupId, Long> pressedBelow(long bytes) {
-        if (bytes == 0) {
-            return Map.of();
-        }
-        Map<GroupId, SpareEntries> led = new HashMap<>();
-        long ledBytes = 0;
-        long allBytes = 0;
-        for (PartitionRuntime runtime : partitions.all()) {
-            RaftGroup group = runtime.group();
-            if (group != null) {
-                long held = group.logBytes();
-                allBytes += held;
-                if (group.isLeader()) {
-                    led.put(group.id(), runtime.status().spareEntries());
-                    ledBytes += held;
-                }
-            }
-        }
-        return oldest.apply(led, (long) ((double) bytes * ledBytes / Math.max(1, allBytes)));
     }
 }

@@ -38,6 +38,7 @@ final class MembershipMover {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipMover.class);
 
     private final int nodeId;
+    private final PeerSpace peers;
     private final BiConsumer<GroupId, PartitionReport> reports;
     private final Set<GroupId> underWay = ConcurrentHashMap.newKeySet();
 
@@ -45,7 +46,8 @@ final class MembershipMover {
     private final Set<GroupId> refused = ConcurrentHashMap.newKeySet();
 
     /** @param reports told what the metadata should know of a group that this node leads */
-    MembershipMover(int nodeId, BiConsumer<GroupId, PartitionReport> reports) {
+    MembershipMover(int nodeId, PeerSpace peers, BiConsumer<GroupId, PartitionReport> reports) {
+        this.peers = peers;
         this.nodeId = nodeId;
         this.reports = reports;
     }
@@ -85,7 +87,13 @@ final class MembershipMover {
     }
 
     private void step(RaftGroup group, Membership membership, Partition wanted) {
-        MembershipStep step = MembershipPlan.nextStep(membership, wanted.goalVoters(), group::isCaughtUp);
+        MembershipStep step = MembershipPlan.nextStep(
+                membership, wanted.goalVoters(), peer -> group.isCaughtUp(peer) && !peers.isPaused(peer, group.id()));
+        if (wanted.isRebuilding()
+                && step instanceof MembershipStep.ChangeVoters change
+                && !leavesMajority(group, membership, change.voters())) {
+            return;
+        }
         if (step instanceof MembershipStep.Done || step instanceof MembershipStep.Wait) {
             return;
         }
@@ -102,6 +110,14 @@ final class MembershipMover {
                         failure.getMessage());
             }
         });
+    }
+
+    /** A replica is left out only while the others, by themselves, store what a majority of today's voters must. */
+    private static boolean leavesMajority(RaftGroup group, Membership now, Set<PeerAddress> staying) {
+        long current = staying.stream()
+                .filter(peer -> peer.equals(group.self()) || group.keepsUp(peer))
+                .count();
+        return current == staying.size() || current > now.voters().size() / 2;
     }
 
     private static CompletableFuture<Void> carryOut(RaftGroup group, MembershipStep step) {

@@ -52,8 +52,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private static final Duration BALANCE_AGAIN = Duration.ofMillis(50);
 
     private static final Duration ATTEND_FAILURES_EVERY = Duration.ofSeconds(1);
-    private static final Duration LOOK_AT_DISK_EVERY = Duration.ofMillis(500);
-    /** May be sooner than a trim takes to show in the log: told again, the same is let go of once. */
+
+    /** While the disk is short, expired messages do not wait for their turn. */
     private static final Duration RELIEVE_DISK_EVERY = Duration.ofSeconds(1);
     /** Each waits for the disk, and everything else this thread does waits with it. */
     private static final int ERASED_A_ROUND = 32;
@@ -102,6 +102,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             Partitions partitions,
             PartitionReports reports,
             DiskWatch disk,
+            PeerSpace peers,
             Quarantine quarantine,
             Supplier<MetadataImage> image,
             LongSupplier epoch) {
@@ -110,8 +111,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.nodeId = nodeId;
         this.services = services;
         this.partitions = partitions;
-        this.duties =
-                new LeaderDuties(nodeId, partitions, reports, disk, store::endsOfOldest, services.monotonicNanos());
+        this.duties = new LeaderDuties(nodeId, partitions, reports, peers, services.monotonicNanos());
         this.firstCatchUp = new FirstCatchUp(services.monotonicNanos());
         this.disk = disk;
         this.limit = new ReplicaLimit(nodeId, services.limits().replicaLimit());
@@ -134,7 +134,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         every(EXPIRE_EVERY, () -> partitions.all().forEach(PartitionRuntime::expireTransactions));
         after(BALANCE_EVERY.toNanos(), this::balance);
         every(ATTEND_FAILURES_EVERY, () -> partitions.all().forEach(PartitionRuntime::attendFailures));
-        every(LOOK_AT_DISK_EVERY, disk::look);
+
         every(RELIEVE_DISK_EVERY, () -> {
             if (disk.bytesToFree() > 0) {
                 duties.applyRetention(image.get(), all -> true);
@@ -394,7 +394,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         if (erasures.keeps(image.get(), id)) {
             return false;
         }
-        return image.get().wasDeleted(id.topicUid()) || quarantine.isWorthless(id) || departures.isOver(id, nanos());
+        return image.get().wasDeleted(id.topicUid())
+                || quarantine.isDamaged(id)
+                || ((quarantine.isWorthless(id) || disk.isShort())
+                        ? ErasureCheck.isHeldElsewhere(image.get(), id)
+                        : departures.isOver(id, nanos()));
     }
 
     private boolean hasNoPlace(GroupId id) {

@@ -20,6 +20,7 @@ public final class BrokerCounters {
     private final StoryCounters stories = new StoryCounters();
     private final RetryCounters retries = new RetryCounters();
     private final SkippedMessages skipped = new SkippedMessages();
+    private final EarlyDeletions earlyDeletions = new EarlyDeletions();
     private final LongAdder storedMessages = new LongAdder();
     private final LongAdder storedBytes = new LongAdder();
     private final Durations sends = new Durations();
@@ -105,6 +106,10 @@ public final class BrokerCounters {
     /** What groups lost to retention. */
     public SkippedMessages skipped() {
         return skipped;
+    }
+
+    public EarlyDeletions earlyDeletions() {
+        return earlyDeletions;
     }
 
     /** Messages stored by partitions led here. */

@@ -121,6 +121,7 @@ final class ApiRules {
                 ApiKey.REPORT_PARTITIONS,
                 ApiKey.FORWARD,
                 ApiKey.GATEWAY,
+                ApiKey.DISK_STATUS,
                 ApiKey.RECOVER);
     }
 

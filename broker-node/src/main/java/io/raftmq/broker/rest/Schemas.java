@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class Schemas {
 
     private static final String TOPIC = "name uid replicationFactor:int retentionMs:int retentionBytes:int flush"
-            + " maxMessageBytes:int dedupeWindowMs:int? partitions:[Placement]";
+            + " maxMessageBytes:int dedupeWindowMs:int? diskFullPolicy partitions:[Placement]";
     private static final String PLACEMENT =
             "topic partition:int leader:int term:id replicas:[int] targetReplicas:[int]";
     private static final String MESSAGE =

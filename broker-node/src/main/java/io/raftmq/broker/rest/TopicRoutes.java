@@ -1,5 +1,6 @@
 package io.raftmq.broker.rest;
 
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.PartitionUsage;
@@ -25,7 +26,10 @@ final class TopicRoutes {
             Field.of("retentionBytes:size", "The size retained per partition, or `none` for no limit"),
             Field.of("flush", "`SYNC` or `ASYNC`"),
             Field.of("maxMessageBytes:size", "The maximum message size"),
-            Field.of("dedupeWindow:duration", "How long dedupe keys are retained"));
+            Field.of("dedupeWindow:duration", "How long dedupe keys are retained"),
+            Field.of(
+                    "diskFullPolicy",
+                    "`DELETE` unconsumed messages or `REFUSE` sends when disks fill up; `DEFAULT` follows the cluster"));
 
     private TopicRoutes() {}
 
@@ -140,7 +144,8 @@ final class TopicRoutes {
                 in.choice("flush", FlushMode.class),
                 in.optional("maxMessageBytes", text -> Math.toIntExact(Sizes.parse(text)))
                         .orElse(null),
-                in.duration("dedupeWindow"));
+                in.duration("dedupeWindow"),
+                in.choice("diskFullPolicy", DiskFullPolicy.class));
     }
 
     private static int nodeId(String text) {

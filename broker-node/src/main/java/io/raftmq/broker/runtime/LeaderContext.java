@@ -168,7 +168,7 @@ public final class LeaderContext {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());
         }
-        carryForward.begin(this, retention.pressedBelow() > 0);
+        carryForward.begin(this, false);
         leader().decideForgetDecisions(nowMs());
     }
 
@@ -186,6 +186,11 @@ public final class LeaderContext {
                 }
             });
         }
+    }
+
+    /** Rewrites the waiting messages that keep trimmed entries in the log, even if that gains little. */
+    void carryForwardUrgently() {
+        carryForward.begin(this, true);
     }
 
     ProposalPump pump() {

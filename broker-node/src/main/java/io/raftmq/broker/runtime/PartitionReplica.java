@@ -248,10 +248,18 @@ final class PartitionReplica {
         cutLog(group);
     }
 
+    Trimmable trimmable(Audience audience) {
+        return ended
+                ? Trimmable.NOTHING
+                : new Trimmable(
+                        audience.consumedEntries(machine),
+                        machine.spareEntries().end());
+    }
+
     /** Lets go of the log that the state refers to no more. Cheap when there is none. */
     private void cutLog(RaftGroup in) {
         SpareEntries spare = machine.spareEntries();
-        status.spareEntries(spare);
+
         if (spare.pinnedFirst() > in.firstIndex()) {
             in.trim(spare.pinnedFirst());
         }

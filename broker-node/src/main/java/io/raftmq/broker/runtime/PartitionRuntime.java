@@ -218,6 +218,16 @@ public final class PartitionRuntime implements GroupListener {
         mailbox.submit(() -> replica.applyRetention(retention, subscribes));
     }
 
+    /** Completes on the replica's loop. */
+    public CompletableFuture<Trimmable> trimmable(Audience audience) {
+        return CompletableFuture.supplyAsync(() -> replica.trimmable(audience), mailbox::submit);
+    }
+
+    /** Does nothing unless this replica leads. */
+    public void trimEarly(EarlyTrim trim) {
+        whileLeading(context -> trim.apply(context, counters));
+    }
+
     /** Takes care of leases that ran out and of old dead letters, if this replica leads; called about once a second. */
     public void attendFailures() {
         if (!status.leads()) {

@@ -1,7 +1,6 @@
 package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.partition.query.WaitingMessages;
-import io.raftmq.store.SpareEntries;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What other threads may know of a replica: written on its loop and by its group, read anywhere. */
@@ -12,7 +11,6 @@ public final class PartitionStatus {
     private volatile long pendingTimers;
     private volatile int openTransactions;
     private volatile long deadLetters;
-    private volatile SpareEntries spareEntries = SpareEntries.NONE;
 
     PartitionStatus() {}
 
@@ -51,11 +49,6 @@ public final class PartitionStatus {
         return deadLetters;
     }
 
-    /** What the log could let go of if the disk ran short, as of the last look at its retention or the last trim. */
-    public SpareEntries spareEntries() {
-        return spareEntries;
-    }
-
     /** Who sees the term also sees that there is something new to report. */
     void serves(long term) {
         reportVersion.incrementAndGet();
@@ -77,10 +70,6 @@ public final class PartitionStatus {
     void waiting(WaitingMessages messages) {
         pendingTimers = messages.pendingTimers();
         openTransactions = messages.openTransactions();
-    }
-
-    void spareEntries(SpareEntries now) {
-        spareEntries = now;
     }
 
     void deadLetters(long now) {

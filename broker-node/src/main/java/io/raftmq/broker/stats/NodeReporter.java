@@ -3,7 +3,6 @@ package io.raftmq.broker.stats;
 import io.raftmq.broker.metrics.Elections;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.proto.ConnectionCount;
-import io.raftmq.client.wire.proto.DiskState;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
@@ -96,7 +95,8 @@ final class NodeReporter {
         File directory = node.config().dataDir().toFile();
         report.setDiskUsedPercent(node.disk().usedPercent())
                 .setDiskFull(node.disk().refusesSends())
-                .setDisk(DiskState.newBuilder().setRoomBytes(node.disk().roomBytes()))
+                .setDisk(node.pressure().state().toBuilder()
+                        .addAllEarlyDeletions(node.counters().earlyDeletions().newestFirst()))
                 .setDiskTotalBytes(directory.getTotalSpace())
                 .setDiskFreeBytes(directory.getUsableSpace())
                 .setDiskStalledMs(node.store().diskStalledMillis())

@@ -1,6 +1,7 @@
 package io.raftmq.broker.stats;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.disk.DiskPressure;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.metrics.BrokerCounters;
@@ -18,5 +19,6 @@ public record StatsSources(
         Partitions partitions,
         Quarantine quarantine,
         DiskWatch disk,
+        DiskPressure pressure,
         BrokerCounters counters,
         PeerLinks links) {}

@@ -68,7 +68,7 @@ class LiveSettingsTest {
     void noPathKeyOrAccessSettingIsLive() {
         assertThat(Setting.values())
                 .filteredOn(setting -> LiveKeys.isLive(setting.key()))
-                .hasSize(8)
+                .hasSize(9)
                 .noneMatch(setting ->
                         setting.kind() == ValueKind.PATH || setting.key().matches(".*(access|tls|admin).*"));
     }
@@ -110,5 +110,18 @@ class LiveSettingsTest {
                 .contains("delete");
         assertThat(lower.hazards(settings.current(), 60, 90)).hasSize(3);
         assertThat(lower.hazards(lower, 60, 90)).isEmpty();
+    }
+
+    @Test
+    void theDiskFullPolicyIsLiveAndNeverGuessed() throws Exception {
+        assertThat(node("").current().deletesUnconsumed()).isTrue();
+        LiveSettings settings = node("disk.full.policy=Refuse");
+        assertThat(settings.current().deletesUnconsumed()).isFalse();
+        SettingsInForce deleting = settings.trial(List.of(override(0, "disk.full.policy", "DELETE")));
+        assertThat(deleting.deletesUnconsumed()).isTrue();
+        assertThat(deleting.hazards(settings.current(), 90, 0)).hasSize(1);
+        assertThatThrownBy(() -> node("disk.full.policy=off")).hasMessageContaining("delete, refuse");
+        assertThatThrownBy(() -> node("diskMaxUsedSpaceRatio=75")).hasMessageContaining("needs no setting");
+        assertThatThrownBy(() -> node("diskSpaceCleanForciblyRatio=85")).hasMessageContaining("disk.trim.percent");
     }
 }

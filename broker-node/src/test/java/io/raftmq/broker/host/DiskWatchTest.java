@@ -2,14 +2,10 @@ package io.raftmq.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.store.StoreStats;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class DiskWatchTest {
     private static final long MIB = 1 << 20;
@@ -17,7 +13,7 @@ class DiskWatchTest {
 
     private long diskUsed = 10 * GIB;
     private long logBytes = GIB;
-    private long liveBytes = GIB;
+    private long reclaimable;
     private long spareBytes;
     private long bytesLeft = 50 * GIB;
     private long inFlight;
@@ -107,13 +103,13 @@ class DiskWatchTest {
         DiskWatch disk = watch(100 * GIB);
         logBytes = 90 * GIB;
         bytesLeft = 10 * GIB;
-        liveBytes = 88 * GIB;
+
         disk.look();
         assertThat(disk.bytesToFree()).isEqualTo(5 * GIB);
-        liveBytes = 83 * GIB; // trimmed; the segments, three aside, have yet to go
+        reclaimable = 4 * GIB; // trimmed; the segments have yet to go
         disk.look();
         assertThat(disk.bytesToFree()).isEqualTo(GIB);
-        liveBytes = 80 * GIB;
+        reclaimable = 7 * GIB;
         disk.look();
         assertThat(disk.bytesToFree()).isZero();
     }
@@ -129,29 +125,15 @@ class DiskWatchTest {
     }
 
     @Test
-    void theLogSaysOnceThatMessagesGoBeforeTheirTimeAndOnceThatTheyDoNotAnyMore() {
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(DiskWatch.class);
-        log.start();
-        logger.addAppender(log);
-        try {
-            DiskWatch disk = watch(-1);
-            for (int i = 0; i < 10; i++) {
-                diskUsed = 86 * GIB;
-                disk.look();
-                diskUsed = 84 * GIB;
-                disk.look();
-            }
-            assertThat(log.list).hasSize(1);
-            assertThat(log.list.get(0).getFormattedMessage()).contains("86 %", "deleting the oldest");
-            for (int i = 0; i < 1_000; i++) {
-                disk.look();
-            }
-            assertThat(log.list).hasSize(2);
-            assertThat(log.list.get(1).getFormattedMessage()).contains("84 %", "normal retention");
-        } finally {
-            logger.detachAppender(log);
-        }
+    void theReserveOfASmallDiskCostsOnlyConsumedMessages() {
+        diskTotal = 12 * GIB;
+        diskUsed = 9 * GIB;
+        logBytes = 9 * GIB;
+        bytesLeft = GIB;
+        DiskWatch disk = watch(-1);
+        assertThat(disk.isShort()).isTrue();
+        assertThat(disk.reading().toFree()).isPositive();
+        assertThat(disk.reading().toForce()).isZero();
     }
 
     @Test
@@ -195,7 +177,8 @@ class DiskWatchTest {
                     }
                 },
                 new BrokerConfig.Storage(GIB, maxBytes, 4 * GIB, true, trimPercent, 92),
-                () -> new StoreStats(1, 1, 0, logBytes, liveBytes, spareBytes, bytesLeft, 0, 0, 0, 0),
+                () -> new StoreStats(1, 1, 0, logBytes, logBytes, spareBytes, bytesLeft, 0, 0, 0, 0),
+                () -> reclaimable,
                 () -> inFlight);
         disk.look();
         return disk;

@@ -22,7 +22,7 @@ class MembershipMoverTest {
 
     private final FakeGroup group = new FakeGroup();
     private final List<PartitionReport> reports = new ArrayList<>();
-    private final MembershipMover mover = new MembershipMover(1, (id, report) -> reports.add(report));
+    private final MembershipMover mover = new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report));
 
     @Test
     void stepsOnlyWhileTheImageShowsItsOwnLastReport() {
@@ -104,7 +104,7 @@ class MembershipMoverTest {
     private boolean isLeftAlone(Partition known) {
         reports.clear();
         group.changes.clear();
-        new MembershipMover(1, (id, report) -> reports.add(report)).attend(group, known, TERM, 1);
+        new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report)).attend(group, known, TERM, 1);
         boolean nothingDone = reports.isEmpty() && group.changes.isEmpty();
         assertThat(known.isAtRest(TERM, 1)).isEqualTo(nothingDone);
         return nothingDone;

@@ -1,6 +1,7 @@
 package io.raftmq.client.admin;
 
 import io.raftmq.client.ClusterDescription;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.TopicDescription;
@@ -44,7 +45,12 @@ final class Descriptions {
                 settings.getRetentionBytes(),
                 settings.getFlush() == io.raftmq.client.wire.proto.FlushMode.ASYNC ? FlushMode.ASYNC : FlushMode.SYNC,
                 settings.getMaxMessageBytes(),
-                Duration.ofMillis(settings.getDedupeWindowMs()));
+                Duration.ofMillis(settings.getDedupeWindowMs()),
+                switch (settings.getDiskFullPolicy()) {
+                    case DISK_FULL_DELETE -> DiskFullPolicy.DELETE;
+                    case DISK_FULL_REFUSE -> DiskFullPolicy.REFUSE;
+                    default -> null;
+                });
     }
 
     /** For creating a topic: 0 leaves a setting to the cluster. */
@@ -68,6 +74,9 @@ final class Descriptions {
         if (settings.dedupeWindow() != null) {
             wire.setDedupeWindowMs(settings.dedupeWindow().toMillis());
         }
+        if (settings.diskFullPolicy() != null) {
+            wire.setDiskFullPolicy(policy(settings.diskFullPolicy()));
+        }
         return wire.build();
     }
 
@@ -87,6 +96,9 @@ final class Descriptions {
         }
         if (settings.dedupeWindow() != null) {
             change.setDedupeWindowMs(settings.dedupeWindow().toMillis());
+        }
+        if (settings.diskFullPolicy() != null) {
+            change.setDiskFullPolicy(policy(settings.diskFullPolicy()));
         }
         return change.build();
     }
@@ -165,5 +177,9 @@ final class Descriptions {
                 shared ? answer.getShared().getOldestOutstanding() : -1,
                 answer.getFiltered(),
                 answer.getSlowestMember());
+    }
+
+    private static io.raftmq.client.wire.proto.DiskFullPolicy policy(DiskFullPolicy policy) {
+        return io.raftmq.client.wire.proto.DiskFullPolicy.valueOf("DISK_FULL_" + policy);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftmq.client.admin;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
@@ -22,6 +23,8 @@ import java.util.UUID;
 
 /** Topics: made, looked at, changed and deleted. Thread-safe. */
 final class TopicCalls {
+    private static final int POLICY_LEVEL = 4;
+
     private final MetadataCalls metadata;
 
     TopicCalls(MetadataCalls metadata) {
@@ -29,6 +32,7 @@ final class TopicCalls {
     }
 
     TopicDescription create(String name, int partitions, TopicSettings settings) {
+        checkLevel(name, settings);
         UUID creation = UUID.randomUUID();
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
@@ -103,6 +107,7 @@ final class TopicCalls {
     }
 
     TopicDescription alter(String name, int partitions, TopicSettings change) {
+        checkLevel(name, change);
         AlterTopicRequest request = AlterTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
@@ -137,6 +142,20 @@ final class TopicCalls {
                     .replaceFirst("^FORBIDDEN: ", "")
                     .replace(ApiKey.ALTER_TOPIC.name(), ApiKey.DELETE_TOPIC.name());
             throw new RaftMqException(e.code(), e.retryable(), false, refusal);
+        }
+    }
+
+    /** A metadata leader of 0.2.0 would ignore the policy and report success. */
+    private void checkLevel(String topic, TopicSettings settings) {
+        if (settings.diskFullPolicy() != null
+                && settings.diskFullPolicy() != DiskFullPolicy.DEFAULT
+                && metadata.metadata(List.of(topic)).getNodesList().stream()
+                        .anyMatch(node -> node.getMaxFeatureLevel() < POLICY_LEVEL)) {
+            throw new RaftMqException(
+                    FailureCode.FEATURE_LEVEL,
+                    false,
+                    false,
+                    "a topic's disk-full policy requires feature level " + POLICY_LEVEL + ": upgrade every node first");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RetryPolicy;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +130,8 @@ final class Descriptions {
                 + ", retention bytes " + settings.retentionBytes()
                 + ", flush " + settings.flush()
                 + ", max message bytes " + settings.maxMessageBytes()
-                + ", dedupe window " + retention(settings.dedupeWindow()) + "\n";
+                + ", dedupe window " + retention(settings.dedupeWindow())
+                + (settings.diskFullPolicy() == null ? "" : ", disk-full policy " + settings.diskFullPolicy()) + "\n";
         Duration retention = settings.retention();
         Duration window = settings.dedupeWindow();
         return Shown.of(
@@ -150,6 +153,8 @@ final class Descriptions {
                         settings.maxMessageBytes(),
                         "dedupeWindowMs",
                         window == null ? null : window.toMillis(),
+                        "diskFullPolicy",
+                        Objects.requireNonNullElse(settings.diskFullPolicy(), DiskFullPolicy.DEFAULT),
                         "partitions",
                         partitions(List.of(topic)).json()));
     }

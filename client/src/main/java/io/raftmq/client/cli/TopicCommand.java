@@ -1,6 +1,7 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.RaftMqClient;
@@ -182,7 +183,8 @@ final class TopicCommand {
                         given.retentionBytes,
                         given.flush,
                         given.maxMessageBytes(),
-                        given.dedupeWindow);
+                        given.dedupeWindow,
+                        given.diskFullPolicy);
     }
 
     /** What can be set when a topic is created and later. */
@@ -218,6 +220,13 @@ final class TopicCommand {
                 paramLabel = "DURATION",
                 description = "How long dedupe keys are retained; default 4h")
         private @Nullable Duration dedupeWindow;
+
+        @Option(
+                names = "--disk-full-policy",
+                paramLabel = "POLICY",
+                description =
+                        "When most replicas lack disk space: DELETE the oldest unconsumed messages, REFUSE sends, or DEFAULT to follow disk.full.policy")
+        private @Nullable DiskFullPolicy diskFullPolicy;
 
         private @Nullable Integer maxMessageBytes() {
             return maxMessageBytes == null ? null : (int) Math.min(Integer.MAX_VALUE, maxMessageBytes);

@@ -44,6 +44,7 @@ public final class Checks {
                 .forEach(node -> checks.checkNode(node, nodes.getOrDefault(node.getId(), NOT_ASKED), nowMs));
         checks.checkQuorum();
         new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
+        SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
         checks.checkVersions();
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)

@@ -13,7 +13,7 @@ import java.time.Instant;
 
 /** The checks that need only one node's report. The console's overview uses the same conditions. */
 public final class HostChecks {
-    private static final int DISK_PERCENT = 80;
+
     private static final long STALL_MS = 5_000;
     private static final long CLOCK_OFFSET_MS = 2_000;
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
@@ -35,10 +35,6 @@ public final class HostChecks {
         this.report = report;
         this.node = report.getNodeId();
         this.findings = findings;
-    }
-
-    public static boolean lacksDiskSpace(NodeReport report) {
-        return report.getDiskFull() || report.getDiskUsedPercent() >= DISK_PERCENT;
     }
 
     public static boolean hasHungDisk(NodeReport report) {
@@ -88,17 +84,7 @@ public final class HostChecks {
     }
 
     private void checkDisk() {
-        if (lacksDiskSpace(report)) {
-            findings.add(
-                    report.getDiskFull() ? CRITICAL : WARNING,
-                    "disk-space",
-                    node,
-                    "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes"
-                            + (report.getDiskFull() ? ", and refuses sends" : ""),
-                    "Add space, or shorten retention with raftmq topic alter. From disk.trim.percent on, messages are deleted before their retention time."
-                            + " Unlike in df, space that the file system reserves counts as used."
-                            + see("recovery"));
-        }
+        SpaceChecks.checkNode(report, findings);
         HostState host = report.getHost();
         if (hasHungDisk(report)) {
             findings.add(

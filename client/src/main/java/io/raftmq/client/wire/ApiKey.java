@@ -82,6 +82,7 @@ public enum ApiKey {
     REPORT_PARTITIONS(103),
     FORWARD(104),
     GATEWAY(105),
+    DISK_STATUS(200),
     RECOVER(106);
 
     private static final ApiKey[] BY_ID = new ApiKey[256];
@@ -125,8 +126,8 @@ public enum ApiKey {
             LIST_USERS,
             ALTER_CLUSTER);
 
-    private static final Set<ApiKey> BETWEEN_NODES =
-            EnumSet.of(INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD, GATEWAY, RECOVER);
+    private static final Set<ApiKey> BETWEEN_NODES = EnumSet.of(
+            INQUIRE, REGISTER_NODE, NODE_HEARTBEAT, REPORT_PARTITIONS, FORWARD, GATEWAY, DISK_STATUS, RECOVER);
 
     private static final Set<ApiKey> FOR_PARTITION_LEADER = EnumSet.of(
             PRODUCE,

@@ -70,6 +70,22 @@ class ChecksTest {
         assertThat(found()).isEmpty();
         assertThat(with(r -> r.setDiskUsedPercent(80))).containsExactly("WARNING disk-space");
         assertThat(with(r -> r.setDiskFull(true))).containsExactly("CRITICAL disk-space");
+        assertThat(with(r -> r.getDiskBuilder().setFilling(true).setSecondsLeft(610)))
+                .containsExactly("WARNING disk-space");
+        assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem())
+                .endsWith("in about 10m");
+        assertThat(with(r -> r.getDiskBuilder().setPausedReplicas(1))).containsExactly("WARNING replicas-waiting");
+        assertThat(with(r -> r.getDiskBuilder()
+                        .addEarlyDeletionsBuilder()
+                        .setUnconsumed(1)
+                        .setLastUnconsumedMs(NOW)))
+                .containsExactly("WARNING early-deletion");
+        assertThat(with(r -> r.getDiskBuilder()
+                        .addEarlyDeletionsBuilder()
+                        .setUnconsumed(1)
+                        .setLastUnconsumedMs(NOW - DAY)
+                        .setLastMs(NOW)))
+                .containsExactly("INFO early-deletion");
         assertThat(with(r -> r.setDiskStalledMs(5_000))).containsExactly("CRITICAL fsync");
         assertThat(with(r -> r.getHostBuilder().setLogWriteP99Micros(128_000))).containsExactly("WARNING fsync");
         assertThat(with(r -> r.getHostBuilder().setLogWriteP99Micros(128_000).setLogWrites(99)))

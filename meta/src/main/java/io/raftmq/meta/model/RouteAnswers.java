@@ -115,6 +115,7 @@ public final class RouteAnswers {
                 .setFlush(config.flush())
                 .setMaxMessageBytes(config.maxMessageBytes())
                 .setDedupeWindowMs(config.dedupeWindowMs())
+                .setDiskFullPolicy(config.diskFullPolicy())
                 .build();
     }
 

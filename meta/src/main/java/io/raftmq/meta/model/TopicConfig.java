@@ -1,5 +1,6 @@
 package io.raftmq.meta.model;
 
+import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
 
 /**
@@ -11,6 +12,7 @@ import io.raftmq.client.wire.proto.FlushMode;
  * @param flush what an acknowledged send has reached; default SYNC
  * @param maxMessageBytes the largest message accepted, in bytes; default 4 MiB, at most 7 MiB
  * @param dedupeWindowMs milliseconds that a message's dedupe key is remembered, 1 s to 7 days; default 4 h
+ * @param diskFullPolicy whether unconsumed messages may be deleted for lack of space
  */
 public record TopicConfig(
         int replicationFactor,
@@ -18,7 +20,8 @@ public record TopicConfig(
         long retentionBytes,
         FlushMode flush,
         int maxMessageBytes,
-        long dedupeWindowMs) {
+        long dedupeWindowMs,
+        DiskFullPolicy diskFullPolicy) {
     public static final int MAX_REPLICATION = 7;
     public static final long DEFAULT_RETENTION_MS = 3L * 24 * 60 * 60 * 1000;
     public static final long DEFAULT_DEDUPE_WINDOW_MS = 4L * 60 * 60 * 1000;
@@ -26,6 +29,36 @@ public record TopicConfig(
     public static final int DEFAULT_MAX_MESSAGE_BYTES = 4 << 20;
     /** A message with its batch header must fit a Raft entry and a frame of 8 MiB. */
     public static final int LARGEST_MAX_MESSAGE_BYTES = 7 << 20;
+
+    public TopicConfig(
+            int replicationFactor,
+            long retentionMs,
+            long retentionBytes,
+            FlushMode flush,
+            int maxMessageBytes,
+            long dedupeWindowMs) {
+        this(
+                replicationFactor,
+                retentionMs,
+                retentionBytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindowMs,
+                DiskFullPolicy.DISK_FULL_DEFAULT);
+    }
+
+    /** Whether messages that every group has consumed may be deleted before their retention ends. */
+    public boolean mayDeleteConsumed() {
+        return retentionMs != UNLIMITED;
+    }
+
+    /** The same for unconsumed messages, given the setting {@code disk.full.policy}. */
+    public boolean mayDeleteUnconsumed(boolean byDefault) {
+        return mayDeleteConsumed()
+                && (diskFullPolicy == DiskFullPolicy.DISK_FULL_DEFAULT
+                        ? byDefault
+                        : diskFullPolicy == DiskFullPolicy.DISK_FULL_DELETE);
+    }
 
     /** Whether an append is answered only once it is synced. */
     public boolean syncBeforeAck() {

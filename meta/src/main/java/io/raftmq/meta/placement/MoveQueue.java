@@ -87,13 +87,15 @@ public final class MoveQueue {
                 .toList();
         if (!now.equals(Set.copyOf(move.from()))
                 || targets.size() < move.to().size()
-                || !targets.stream().allMatch(node -> placer.capacity().fits(partition, node))) {
+                || !targets.stream().allMatch(node -> placer.capacity().isWithinLimit(partition, node))) {
             round.dequeued().add(move.id()); // the plan is outdated
         } else if ((!copies || moving < move.maxConcurrent())
                 && Repair.proceeds(image, partition)
                 && partition.replicas().stream().noneMatch(replica -> Repair.isLost(image, replica))
-                && targets.stream().allMatch(node -> isHealthy(node, partition))) {
-            targets.stream().filter(node -> !partition.touches(node.id())).forEach(placer.capacity()::add);
+                && targets.stream()
+                        .allMatch(node ->
+                                isHealthy(node, partition) && placer.capacity().fits(partition, node))) {
+            targets.forEach(node -> placer.capacity().add(partition, node));
             begin(partition, targets.stream().map(Node::replica).toList(), copies);
             round.dequeued().add(move.id());
         }

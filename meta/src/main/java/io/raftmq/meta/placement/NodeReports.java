@@ -27,4 +27,13 @@ public interface NodeReports {
     default boolean isFilling(int node) {
         return false;
     }
+
+    default NodeSpace space(int node) {
+        return NodeSpace.UNKNOWN;
+    }
+
+    /** How many bytes of replicas should leave a node that has long been full; 0 for any other. */
+    default long bytesToRelease(int node) {
+        return 0;
+    }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Chooses nodes for replicas: racks as different as can be, then nodes whose disks have room, of these the ones with the fewest
@@ -141,10 +142,33 @@ public final class Placer {
 
     /** The partition's goal with living nodes added until it has {@code wanted} replicas; empty if there are too few. */
     public Optional<List<Replica>> grow(Partition partition, int wanted) {
+        return grow(partition, wanted, stuck -> {});
+    }
+
+    /**
+     * As {@link #grow(Partition, int)}.
+     *
+     * @throws MetaException with the numbers, if only disk space is lacking
+     */
+    public Optional<List<Replica>> growOrRefuse(Partition partition, int wanted, String what) {
+        return grow(
+                partition,
+                wanted,
+                stuck -> nodes.stream()
+                        .filter(node -> isEligible(stuck, stuck.goal(), node) && capacity.isWithinLimit(stuck, node))
+                        .findFirst()
+                        .ifPresent(node -> {
+                            throw capacity.room().refusal(what, stuck, node);
+                        }));
+    }
+
+    private Optional<List<Replica>> grow(Partition partition, int wanted, Consumer<Partition> stuck) {
         List<Replica> goal = new ArrayList<>(partition.goal());
         while (goal.size() < wanted) {
-            Optional<Replica> next = oneMore(partition.withTargets(goal, partition.rebuilding()));
+            Partition grown = partition.withTargets(goal, partition.rebuilding());
+            Optional<Replica> next = oneMore(grown);
             if (next.isEmpty()) {
+                stuck.accept(grown);
                 return Optional.empty();
             }
             goal.add(next.get());
@@ -177,9 +201,7 @@ public final class Placer {
 
     private Node take(Partition partition, List<Node> staying, List<Node> candidates) {
         Node next = best(partition.id(), staying, candidates);
-        if (!partition.touches(next.id())) {
-            capacity.add(next);
-        }
+        capacity.add(partition, next);
         return next;
     }
 
@@ -200,6 +222,7 @@ public final class Placer {
                 .filter(node -> !chosen.contains(node))
                 .min(Comparator.comparing((Node node) -> !node.alive())
                         .thenComparingLong(node -> sameRack(node, chosen))
+                        .thenComparing(node -> reports.space(node.id()).roomBytes() == 0)
                         .thenComparing(node -> reports.isFilling(node.id()))
                         .thenComparingInt(node -> replicas.getOrDefault(node.id(), 0))
                         .thenComparingLong(node -> tieBreak(id, node)))

@@ -25,7 +25,8 @@ import java.util.function.Supplier;
 
 /**
  * Plans a rebalance in three steps: spread each partition over the racks, even out the nodes' replica counts without undoing that,
- * then even out their preferred leaders. It counts replicas, not bytes. Every change reduces a sum of squares, so the passes end.
+ * then even out their preferred leaders. It balances replicas, not bytes, and plans only copies that fit.
+ * Every change reduces a sum of squares, so the passes end.
  * One instance makes one plan.
  */
 public final class Rebalancer {
@@ -212,9 +213,7 @@ public final class Rebalancer {
         if (position == 0) {
             leaders.move(item.topic(), best.from(), best.to());
         }
-        if (!item.partition().touches(best.to())) {
-            capacity.add(node(best.to()));
-        }
+        capacity.add(item.partition(), node(best.to()));
         return true;
     }
 

@@ -37,24 +37,27 @@ public final class Rebuild {
     public static List<Step> steps(MetadataImage image, NodeReports reports, int atATime) {
         List<Step> steps = new ArrayList<>();
         List<Step> begun = new ArrayList<>();
-        List<Partition> homeless = new ArrayList<>();
+        List<Partition> out = new ArrayList<>();
         int underway = 0;
         for (Partition partition : image.partitions().values()) {
             if (partition.isRebuilding()) {
-                // One that waits for a dead node must not keep others from being made anew.
+                // One that waits for a dead node or for room must not keep others from being made anew.
                 underway += partition.moving() || isAlive(image, partition.rebuilding()) ? 1 : 0;
-                Optional<Step> back = comesBack(image, partition, reports);
-                back.ifPresent(steps::add);
-                if (back.isEmpty() && needsAnotherNode(image, partition)) {
-                    homeless.add(partition);
+                if (mayComeBack(image, partition, reports) || needsAnotherNode(image, partition)) {
+                    out.add(partition);
                 }
             } else if (!partition.moving() && hasDamage(partition, reports)) {
                 isLeftOut(image, partition, reports).ifPresent(begun::add);
             }
         }
-        if (!homeless.isEmpty()) {
-            Placer placer = new Placer(image, reports); // one for all, so that together they keep to the replica limits
-            homeless.forEach(partition -> replaced(partition, placer).ifPresent(steps::add));
+        if (!out.isEmpty()) {
+            Placer placer = new Placer(image, reports); // one for all, so that together they keep to the limits
+            for (Partition partition : out) {
+                boolean returns = mayComeBack(image, partition, reports);
+                Optional<Step> step = returns ? comesBack(image, partition, placer) : replaced(partition, placer);
+                step.ifPresent(steps::add);
+                underway -= returns && step.isEmpty() ? 1 : 0;
+            }
         }
         begun.stream().limit(Math.max(0, atATime - underway)).forEach(steps::add);
         return steps;
@@ -91,18 +94,28 @@ public final class Rebuild {
                 .node();
     }
 
-    /** Takes the node in again, with whatever directory it has now, once it is rid of what it had. */
-    private static Optional<Step> comesBack(MetadataImage image, Partition partition, NodeReports reports) {
+    /** Whether the node is rid of what it had, and the leader has been heard, which tells how much there is to copy. */
+    private static boolean mayComeBack(MetadataImage image, Partition partition, NodeReports reports) {
         int node = partition.rebuilding();
-        Optional<Replica> empty = image.node(node).map(Node::replica);
-        if (!isOut(partition, node)
-                || isLeaving(image, node)
-                || empty.isEmpty()
-                || !isAlive(image, node)
-                || !reports.isRidOf(node, partition.id())) {
-            return Optional.empty();
+        return isOut(partition, node)
+                && !isLeaving(image, node)
+                && isAlive(image, node)
+                && reports.isRidOf(node, partition.id())
+                && (!reports.space(node).isKnown() || reports.isRidOf(partition.leader(), partition.id()));
+    }
+
+    /** Takes the node in again, with whatever directory it has now. If it has no room: another node, or none until there is room. */
+    private static Optional<Step> comesBack(MetadataImage image, Partition partition, Placer placer) {
+        Node node = image.node(partition.rebuilding()).orElseThrow();
+        if (placer.capacity().fits(partition, node)) {
+            placer.capacity().add(partition, node);
+            return Optional.of(new Step(partition.id(), with(partition, node.replica()), Replica.UNKNOWN_NODE));
         }
-        return Optional.of(new Step(partition.id(), with(partition, empty.get()), Replica.UNKNOWN_NODE));
+        int factor =
+                image.topic(partition.id().topicUid()).orElseThrow().config().replicationFactor();
+        return partition.replicas().size() < factor
+                ? replaced(partition, placer)
+                : Optional.of(new Step(partition.id(), partition.replicas(), Replica.UNKNOWN_NODE));
     }
 
     /** Another node for one that will not come back, or that a drain of an earlier version has put in a third one's place. */

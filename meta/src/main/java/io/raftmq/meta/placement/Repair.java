@@ -90,6 +90,8 @@ public final class Repair {
         Placer placer = new Placer(image, reports);
         Stream<Partition> copied = lost.stream()
                 .filter(partition -> hasMajority(image, partition) && isAwaited(image, partition))
+                .filter(partition -> refilled(image, partition)
+                        .allMatch(node -> placer.capacity().room().fits(partition, node)))
                 .filter(partition -> filling.begin(partition, lostAtATime));
         Stream<Partition> idle = lost.stream() // nothing is copied until a majority is back
                 .filter(partition -> !hasMajority(image, partition) && isAwaited(image, partition))
@@ -123,7 +125,7 @@ public final class Repair {
     }
 
     /**
-     * Refuses a drain that the other nodes' replica limits would keep from ending. What other draining nodes have yet to hand
+     * Refuses a drain that the other nodes' replica limits or disk space would keep from ending. What other draining nodes have yet to hand
      * over is counted in.
      */
     public static void checkCapacityForDrain(MetadataImage image, NodeReports reports, int node) {
@@ -145,6 +147,7 @@ public final class Repair {
                         .refusal(
                                 "node " + node + " cannot be drained because no other node has capacity for partition "
                                         + partition.id().partition() + " of topic " + topic,
+                                partition,
                                 full.get(),
                                 "add a node");
             }
@@ -172,14 +175,35 @@ public final class Repair {
                 <= partition.replicas().size() / 2;
     }
 
+    /** How many replicas a node has given up or lost that are not being copied back yet. */
+    public static int absent(MetadataImage image, int node) {
+        int absent = 0;
+        for (Partition partition : image.partitions().values()) {
+            absent += partition.rebuilding() == node && !partition.moving() ? 1 : 0;
+            for (Replica replica : partition.goal()) {
+                absent += replica.node() == node && isLost(image, replica) ? 1 : 0;
+            }
+        }
+        return absent;
+    }
+
     private static void add(List<Move> moves, Partition partition, List<Replica> targets) {
         if (!targets.equals(partition.goal())) {
             moves.add(new Move(partition.id(), targets, partition.rebuilding()));
         }
     }
 
+    /** The nodes that came back with an empty directory and are to get the partition again. */
+    private static Stream<Node> refilled(MetadataImage image, Partition partition) {
+        return partition.goal().stream()
+                .filter(replica -> isLost(image, replica))
+                .flatMap(replica -> image.node(replica.node()).stream())
+                .filter(node -> node.alive() && !node.draining());
+    }
+
     /** The same nodes with their present directories; other nodes for those that left the cluster. */
     private static List<Replica> renewed(MetadataImage image, Partition partition, Placer placer) {
+        refilled(image, partition).forEach(node -> placer.capacity().room().add(partition, node));
         List<Replica> goal = new ArrayList<>();
         Set<Replica> homeless = new HashSet<>();
         for (Replica replica : partition.goal()) {
@@ -200,7 +224,7 @@ public final class Repair {
     }
 
     /** The leader's node may be alive and lead no more: without a majority nobody does. */
-    static boolean hasMajority(MetadataImage image, Partition partition) {
+    public static boolean hasMajority(MetadataImage image, Partition partition) {
         long voting = partition.replicas().stream()
                 .filter(replica -> isAlive(image, replica.node()) && !isLost(image, replica))
                 .count();
@@ -239,11 +263,11 @@ public final class Repair {
                 .filter(replica -> !partition.replicas().contains(replica));
     }
 
-    private static List<Replica> without(Replica one, List<Replica> replicas) {
+    static List<Replica> without(Replica one, List<Replica> replicas) {
         return replicas.stream().filter(replica -> !replica.equals(one)).toList();
     }
 
-    private static boolean isAlive(MetadataImage image, int node) {
+    static boolean isAlive(MetadataImage image, int node) {
         return image.node(node).map(Node::alive).orElse(false);
     }
 

@@ -52,6 +52,9 @@ public final class FeatureLevel {
     /** From here on node settings can be overridden, and partition moves queued. */
     public static final int LIVE_CHANGES = 3;
 
+    /** From here on a topic can have its own policy for a full disk. */
+    public static final int DISK_FULL_POLICY = 4;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 4;
 

@@ -1,5 +1,6 @@
 package io.raftmq.meta.record;
 
+import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
@@ -22,6 +23,7 @@ public final class TopicValues {
                 .setFlush(config.flush().getNumber())
                 .setMaxMessageBytes(config.maxMessageBytes())
                 .setDedupeWindowMs(config.dedupeWindowMs())
+                .setDiskFullPolicy(config.diskFullPolicy().getNumber())
                 .build();
     }
 
@@ -30,13 +32,18 @@ public final class TopicValues {
         if (flush == null) {
             throw new UnreadableRecordException("unknown flush mode " + value.getFlush());
         }
+        DiskFullPolicy policy = DiskFullPolicy.forNumber(value.getDiskFullPolicy());
+        if (policy == null) {
+            throw new UnreadableRecordException("unknown disk-full policy " + value.getDiskFullPolicy());
+        }
         return new TopicConfig(
                 value.getReplicationFactor(),
                 value.getRetentionMs(),
                 value.getRetentionBytes(),
                 flush,
                 value.getMaxMessageBytes(),
-                value.getDedupeWindowMs());
+                value.getDedupeWindowMs(),
+                policy);
     }
 
     public static TopicValue of(Topic topic) {

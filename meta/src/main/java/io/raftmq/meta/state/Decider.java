@@ -132,7 +132,8 @@ public final class Decider {
         on(
                 ApiKey.REBALANCE,
                 RebalanceRequest.class,
-                (request, image, m, now) -> MoveQueueRules.rebalance(request, image));
+                (request, image, m, now) ->
+                        MoveQueueRules.rebalance(request, image, m.reports().at(now)));
         QuotaRules quotas = new QuotaRules();
         on(ApiKey.ALTER_QUOTA, AlterQuotaRequest.class, (request, image, m, now) -> quotas.alter(request, image));
         on(ApiKey.LIST_QUOTAS, ListQuotasRequest.class, (request, image, m, now) -> quotas.list(image));

@@ -1,12 +1,15 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.placement.NodeReports;
+import io.raftmq.meta.placement.NodeSpace;
 import io.raftmq.store.GroupId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which replicas take no part any more, and whose disks fill up, as the nodes' last heartbeats said. Not replicated: a new leader
@@ -22,6 +25,10 @@ final class HeardReports {
 
     private final Set<Integer> filling = new HashSet<>();
     private final Map<Integer, Integer> maxReplicas = new HashMap<>();
+    private final Map<Integer, NodeSpace> spaces = new HashMap<>();
+    private final Map<Integer, Full> full = new HashMap<>();
+
+    private record Full(long since, long bytesToRelease) {}
 
     /** @param patienceMs how long a replica must have been damaged before something is done about it */
     HeardReports(long patienceMs) {
@@ -38,6 +45,22 @@ final class HeardReports {
             filling.add(node);
         } else {
             filling.remove(node);
+        }
+    }
+
+    /** @param usage null from an older release */
+    void measured(int node, @Nullable DiskUsage usage, long now) {
+        Full before = full.remove(node);
+        if (usage == null) {
+            spaces.remove(node);
+            return;
+        }
+        Map<GroupId, Long> sizes = new HashMap<>();
+        usage.getReplicasList()
+                .forEach(each -> sizes.put(new GroupId(each.getTopicUid(), each.getPartition()), each.getBytes()));
+        spaces.put(node, new NodeSpace(usage.getRoomBytes(), sizes));
+        if (usage.getBytesToRelease() > 0) {
+            full.put(node, new Full(before == null ? now : before.since(), usage.getBytesToRelease()));
         }
     }
 
@@ -69,6 +92,17 @@ final class HeardReports {
             @Override
             public boolean isFilling(int node) {
                 return filling.contains(node);
+            }
+
+            @Override
+            public NodeSpace space(int node) {
+                return spaces.getOrDefault(node, NodeSpace.UNKNOWN);
+            }
+
+            @Override
+            public long bytesToRelease(int node) {
+                Full state = full.get(node);
+                return state != null && now - state.since() >= patienceMs ? state.bytesToRelease() : 0;
             }
         };
     }

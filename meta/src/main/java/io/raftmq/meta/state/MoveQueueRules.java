@@ -16,6 +16,7 @@ import io.raftmq.meta.placement.MoveQueue;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Placer;
 import io.raftmq.meta.placement.Rebalancer;
+import io.raftmq.meta.placement.ReplicaCapacity;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.MovesQueued;
 import io.raftmq.meta.record.FeatureLevel;
@@ -50,7 +51,7 @@ final class MoveQueueRules {
     }
 
     /** A move that no longer fits its partition is accepted, since the request may be a retry, and is dropped later. */
-    static Decision rebalance(RebalanceRequest request, MetadataImage image) {
+    static Decision rebalance(RebalanceRequest request, MetadataImage image, NodeReports reports) {
         Bounds.level("rebalancing", FeatureLevel.LIVE_CHANGES, image);
         Bounds.atMost("moves", request.getMovesCount(), MAX_MOVES);
         Bounds.range("the number of concurrent moves", request.getMaxConcurrent(), 1, MAX_CONCURRENT);
@@ -58,6 +59,7 @@ final class MoveQueueRules {
         image.queuedMoves().values().stream()
                 .filter(move -> !move.isResize())
                 .forEach(move -> change.addRemoved(QueuedMoveValues.key(move.id())));
+        ReplicaCapacity capacity = new ReplicaCapacity(image, reports);
         for (RebalanceMove move : request.getMovesList()) {
             Bounds.check(move.getTopicUid() > 0 && move.getPartition() >= 0, "a move names no partition");
             Bounds.range("the number of replicas", move.getToCount(), 1, TopicConfig.MAX_REPLICATION);
@@ -68,6 +70,12 @@ final class MoveQueueRules {
             GroupId id = new GroupId(move.getTopicUid(), move.getPartition());
             QueuedMove queued = image.queuedMoves().get(id);
             if (image.partitions().containsKey(id) && (queued == null || !queued.isResize())) {
+                move.getToList().stream()
+                        .flatMap(node -> image.node(node).stream())
+                        .forEach(node -> capacity.reserveRoom(
+                                "the rebalance cannot begin",
+                                image.partition(id).orElseThrow(),
+                                node));
                 change.addAdded(QueuedMoveValues.of(
                         new QueuedMove(id, move.getFromList(), move.getToList(), request.getMaxConcurrent())));
             }
@@ -80,6 +88,7 @@ final class MoveQueueRules {
         Bounds.level("changing the replication factor", FeatureLevel.LIVE_CHANGES, image);
         Bounds.range("replication_factor", factor, 1, TopicConfig.MAX_REPLICATION);
         Placer placer = new Placer(image, reports);
+        String refusal = "topic " + topic.name() + " cannot have " + factor + " replicas";
         MovesQueued.Builder change = MovesQueued.newBuilder();
         for (Partition partition : image.partitionsOf(topic)) {
             if (partition.isOffline()) {
@@ -87,11 +96,11 @@ final class MoveQueueRules {
             }
             if (partition.goal().size() < factor
                     && !partition.isRebuilding()
-                    && placer.grow(partition, factor).isEmpty()) {
+                    && placer.growOrRefuse(partition, factor, refusal).isEmpty()) {
                 throw new MetaException(
                         ErrorCode.INVALID_PLACEMENT,
-                        "topic " + topic.name() + " cannot have " + factor
-                                + " replicas: too few nodes are alive, not draining and below their replica limit; add nodes, or request fewer replicas");
+                        refusal
+                                + ": too few nodes are alive, not draining and below their replica limit; add nodes, or request fewer replicas");
             }
             if (partition.replicas().size() != factor || partition.moving() || partition.isRebuilding()) {
                 change.addAdded(

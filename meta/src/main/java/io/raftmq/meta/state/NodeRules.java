@@ -83,6 +83,7 @@ final class NodeRules {
                                 .collect(Collectors.toSet()),
                         request.getDiskUsedPercent(),
                         now);
+        memory.reports().measured(node.id(), request.hasDisk() ? request.getDisk() : null, now);
         List<MetaRecord> records = new ArrayList<>();
         if (!endpoints.equals(
                 node.endpoints())) { // it registered before the level was raised; first, as it replaces the whole node

@@ -1,9 +1,12 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.record.FeatureLevel;
 
 /** Makes a topic's settings complete, and keeps them within bounds. */
 final class TopicLimits {
@@ -14,28 +17,44 @@ final class TopicLimits {
     private TopicLimits() {}
 
     /** The settings of a new topic; a field that is 0 was not given and takes its default. */
-    static TopicConfig config(TopicSettings asked, int replicas) {
-        return checked(new TopicConfig(
-                replicas,
-                asked.getRetentionMs() == 0 ? TopicConfig.DEFAULT_RETENTION_MS : asked.getRetentionMs(),
-                asked.getRetentionBytes() == 0 ? TopicConfig.UNLIMITED : asked.getRetentionBytes(),
-                asked.getFlush(),
-                asked.getMaxMessageBytes() == 0 ? TopicConfig.DEFAULT_MAX_MESSAGE_BYTES : asked.getMaxMessageBytes(),
-                asked.getDedupeWindowMs() == 0 ? TopicConfig.DEFAULT_DEDUPE_WINDOW_MS : asked.getDedupeWindowMs()));
+    static TopicConfig config(TopicSettings asked, int replicas, MetadataImage image) {
+        return checked(
+                new TopicConfig(
+                        replicas,
+                        asked.getRetentionMs() == 0 ? TopicConfig.DEFAULT_RETENTION_MS : asked.getRetentionMs(),
+                        asked.getRetentionBytes() == 0 ? TopicConfig.UNLIMITED : asked.getRetentionBytes(),
+                        asked.getFlush(),
+                        asked.getMaxMessageBytes() == 0
+                                ? TopicConfig.DEFAULT_MAX_MESSAGE_BYTES
+                                : asked.getMaxMessageBytes(),
+                        asked.getDedupeWindowMs() == 0
+                                ? TopicConfig.DEFAULT_DEDUPE_WINDOW_MS
+                                : asked.getDedupeWindowMs(),
+                        asked.getDiskFullPolicy()),
+                image);
     }
 
     /** The settings after a change; a field that is absent stays. */
-    static TopicConfig changed(TopicConfig now, TopicSettingsChange change) {
-        return checked(new TopicConfig(
-                change.hasReplicationFactor() ? change.getReplicationFactor() : now.replicationFactor(),
-                change.hasRetentionMs() ? change.getRetentionMs() : now.retentionMs(),
-                change.hasRetentionBytes() ? change.getRetentionBytes() : now.retentionBytes(),
-                change.hasFlush() ? change.getFlush() : now.flush(),
-                change.hasMaxMessageBytes() ? change.getMaxMessageBytes() : now.maxMessageBytes(),
-                change.hasDedupeWindowMs() ? change.getDedupeWindowMs() : now.dedupeWindowMs()));
+    static TopicConfig changed(TopicConfig now, TopicSettingsChange change, MetadataImage image) {
+        return checked(
+                new TopicConfig(
+                        change.hasReplicationFactor() ? change.getReplicationFactor() : now.replicationFactor(),
+                        change.hasRetentionMs() ? change.getRetentionMs() : now.retentionMs(),
+                        change.hasRetentionBytes() ? change.getRetentionBytes() : now.retentionBytes(),
+                        change.hasFlush() ? change.getFlush() : now.flush(),
+                        change.hasMaxMessageBytes() ? change.getMaxMessageBytes() : now.maxMessageBytes(),
+                        change.hasDedupeWindowMs() ? change.getDedupeWindowMs() : now.dedupeWindowMs(),
+                        change.hasDiskFullPolicy() ? change.getDiskFullPolicy() : now.diskFullPolicy()),
+                image);
     }
 
-    private static TopicConfig checked(TopicConfig config) {
+    private static TopicConfig checked(TopicConfig config, MetadataImage image) {
+        Bounds.check(
+                config.diskFullPolicy() != DiskFullPolicy.UNRECOGNIZED,
+                "disk_full_policy must be DEFAULT, DELETE or REFUSE");
+        if (config.diskFullPolicy() != DiskFullPolicy.DISK_FULL_DEFAULT) {
+            Bounds.level("a topic's disk-full policy", FeatureLevel.DISK_FULL_POLICY, image);
+        }
         Bounds.check(
                 config.retentionMs() == TopicConfig.UNLIMITED || config.retentionMs() >= SHORTEST_RETENTION_MS,
                 "retention_ms is " + config.retentionMs() + "; it must be -1 (unlimited) or at least "

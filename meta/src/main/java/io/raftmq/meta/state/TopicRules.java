@@ -58,7 +58,7 @@ final class TopicRules {
         checkPartitions(partitions, partitions, image);
         Placer placer = new Placer(image, reports);
         int replicas = replicas(request.getSettings().getReplicationFactor(), image, placer);
-        TopicConfig config = TopicLimits.config(request.getSettings(), replicas);
+        TopicConfig config = TopicLimits.config(request.getSettings(), replicas, image);
         Topic topic = new Topic(FirstIds.nextTopicUid(image), name, partitions, config, creation, partitions);
         TopicCreated created = TopicCreated.newBuilder()
                 .setTopic(TopicValues.of(topic))
@@ -77,7 +77,7 @@ final class TopicRules {
     Decision alter(AlterTopicRequest request, MetadataImage image, NodeReports reports) {
         Topic topic = present(image, request.getName());
         List<MetaRecord> records = new ArrayList<>();
-        TopicConfig config = TopicLimits.changed(topic.config(), request.getChange());
+        TopicConfig config = TopicLimits.changed(topic.config(), request.getChange(), image);
         if (request.getChange().hasReplicationFactor()) {
             records.addAll(MoveQueueRules.resize(topic, config.replicationFactor(), image, reports));
         }

@@ -3,6 +3,7 @@ package io.raftmq.meta.state;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.model.Directory;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.placement.Eviction;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.proto.ClusterFormed;
 import io.raftmq.meta.proto.FormedNode;
@@ -48,6 +49,12 @@ public final class Upkeep {
         records.addAll(PartitionRules.repairs(image, reports, REPAIRS_AT_A_TIME, DRAINS_AT_A_TIME));
         records.addAll(AssignmentRules.due(image, memory, now));
         records.addAll(PartitionRules.rebuilds(image, reports, REBUILDS_AT_A_TIME));
+        if (records.isEmpty()) { // what was just decided could make a replica indispensable
+            Eviction.moves(image, reports, DRAINS_AT_A_TIME)
+                    .forEach(
+                            move -> records.add(PartitionRules.targeted(move.group(), move.targets(), move.rebuilding())
+                                    .build()));
+        }
         if (!image.queuedMoves().isEmpty()) { // repairs and rebuilds go first
             records.addAll(MoveQueueRules.due(Changes.preview(image, records), reports));
         }

@@ -173,6 +173,10 @@ public final class CommitLog implements AutoCloseable {
         return new LogSalvage(this, parts, threads);
     }
 
+    public LogSpace space() {
+        return new LogSpace(parts);
+    }
+
     /** Verifies the log's files. */
     public LogScrub scrub() {
         return scrub;

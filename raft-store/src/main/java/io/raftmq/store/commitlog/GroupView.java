@@ -1,6 +1,7 @@
 package io.raftmq.store.commitlog;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.commitlog.api.GroupLog;
@@ -83,7 +84,11 @@ public final class GroupView implements GroupLog {
 
     @Override
     public void appendEssential(List<LogRecord> records, boolean sync) {
-        append(records, sync, Urgency.ESSENTIAL);
+        append(records, sync, essential());
+    }
+
+    private Urgency essential() {
+        return index.group().equals(GroupId.METADATA) ? Urgency.METADATA : Urgency.ESSENTIAL;
     }
 
     private void append(List<LogRecord> records, boolean sync, Urgency urgency) {
@@ -117,7 +122,7 @@ public final class GroupView implements GroupLog {
         }
         return records.isEmpty() || bytes > maxRequest || records.size() > SegmentAppender.MAX_RUNS
                 ? null
-                : new AppendRequest(index, records, sync, Urgency.ESSENTIAL);
+                : new AppendRequest(index, records, sync, essential());
     }
 
     private void checkRecords(List<LogRecord> records) {

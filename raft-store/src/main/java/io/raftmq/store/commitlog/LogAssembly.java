@@ -41,8 +41,7 @@ record LogAssembly(
         VoteFile votes,
         RecordReader reader,
         Relocation relocation,
-        Reclaimer reclaimer,
-        LogCounters counters,
+        Reclaimer reclaimer, ReclaimPressure pressure, LogCounters counters,
         List<String> unreadableSegments) {
     private static final int BUFFER_BYTES = 4 << 20;
     /** Batch numbers continue well above what was ever written, cut batches included. */
@@ -93,8 +92,7 @@ record LogAssembly(
                 votes,
                 reader,
                 relocation,
-                reclaimer,
-                counters,
+                reclaimer, pressure, counters,
                 found.unreadable());
     }
 

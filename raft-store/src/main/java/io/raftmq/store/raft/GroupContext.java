@@ -14,6 +14,11 @@ interface GroupContext {
     /** Whether the calling thread may wait for the disk: not on the group's loop. */
     boolean mayWait();
 
+    /** Whether an append waits for room on the disk. */
+    default boolean waitsForRoom() {
+        return false;
+    }
+
     /** More of the log is on disk (or written) than before, up to {@code last}. */
     void logAdvanced(LogEntry last);
 

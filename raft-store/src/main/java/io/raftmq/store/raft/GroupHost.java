@@ -17,6 +17,7 @@ import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
 import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.commitlog.api.LogUsage;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
@@ -53,6 +54,8 @@ public final class GroupHost implements AutoCloseable {
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
 
     private final Set<GroupId> imported = ConcurrentHashMap.newKeySet();
+
+    private volatile AppendGate appendGate = AppendGate.OPEN;
 
     private GroupHost(HostResources resources) {
         this.resources = resources;
@@ -235,6 +238,18 @@ public final class GroupHost implements AutoCloseable {
         return resources.commitLog().directReads();
     }
 
+    LogSpace logSpace() {
+        return resources.commitLog().space();
+    }
+
+    void appendGate(AppendGate gate) {
+        appendGate = gate;
+    }
+
+    private boolean admits(GroupId group, long bytes, boolean committed) {
+        return group.equals(GroupId.METADATA) || appendGate.admits(group, bytes, committed);
+    }
+
     void copyRate(long bytesPerSecond) {
         resources.transport().copyRate(bytesPerSecond);
     }
@@ -302,7 +317,7 @@ public final class GroupHost implements AutoCloseable {
                     resources.state().group(id), mark, resources.commitLog().group(id));
             if (damage.isEmpty()) {
                 try {
-                    return new RunningGroup(resources, options, listener, mark, onStop);
+                    return new RunningGroup(resources, options, listener, mark, this::admits, onStop);
                 } catch (DamagedEntryException | IllegalArgumentException e) {
                     corrupt = Corruption.caused(e);
                     damage = Optional.of(String.valueOf(e.getMessage()));

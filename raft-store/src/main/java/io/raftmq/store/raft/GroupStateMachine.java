@@ -93,7 +93,7 @@ final class GroupStateMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStop(Status status) {
-        delivery.add(0, () -> {
+        announce(() -> {
             group.leadsNoMore();
             // JRaft also tells of the end of a leadership whose beginning was never committed.
             if (leadership.leads()) {
@@ -108,7 +108,15 @@ final class GroupStateMachine extends StateMachineAdapter {
         PeerAddress leader = Peers.fromJraft(change.getLeaderId());
         long term = change.getTerm();
         leadership.follows(leader);
-        delivery.add(0, () -> listener.onFollow(leader, term));
+        announce(() -> listener.onFollow(leader, term));
+    }
+
+    /** Entries that wait for disk space must not hide a change of leader. The call is then made twice: at once, and in its turn. */
+    private void announce(Delivery.Call call) {
+        if (group.waitsForRoom()) {
+            delivery.postFirst(call);
+        }
+        delivery.add(0, call);
     }
 
     @Override

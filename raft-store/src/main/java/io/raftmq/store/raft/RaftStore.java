@@ -12,6 +12,7 @@ import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
+import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.transport.JraftHooks;
 import java.util.Collection;
 import java.util.List;
@@ -174,6 +175,15 @@ public final class RaftStore implements AutoCloseable {
             throw new IllegalArgumentException("the copy rate must not be negative: " + bytesPerSecond);
         }
         host.copyRate(bytesPerSecond);
+    }
+
+    public LogSpace logSpace() {
+        return host.logSpace();
+    }
+
+    /** Sets what decides whether followers take entries. The metadata group is exempt. */
+    public void appendGate(AppendGate gate) {
+        host.appendGate(gate);
     }
 
     public StoreStats stats() {

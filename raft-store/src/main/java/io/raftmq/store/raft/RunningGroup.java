@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.Message;
 import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
@@ -69,13 +70,21 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final MembershipChanges changes;
     private final LeadAgain leadAgain;
     private final HungLeader hungLeader;
+    private final AppendGate gate;
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
     private volatile @Nullable Runnable taskAtEmptyEntries;
 
     /** Puts the parts together; {@link #run} starts them. */
-    RunningGroup(HostResources host, GroupOptions options, GroupListener listener, SnapshotMark mark, Runnable onStop) {
+    RunningGroup(
+            HostResources host,
+            GroupOptions options,
+            GroupListener listener,
+            SnapshotMark mark,
+            AppendGate gate,
+            Runnable onStop) {
+        this.gate = gate;
         this.host = host;
         this.options = options;
         this.listener = listener;
@@ -140,7 +149,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 host.counters().replayed());
         this.nodeOptions = NodeSettings.of(host.options(), options, host.transport(), services, stateMachine);
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
-        nodeOptions.waitsForRoom(this::waitsForRoom);
+        nodeOptions.lacksRoom(this::lacksRoom);
         nodeOptions.gate(this::refusal);
         nodeOptions.trimmedUpTo(() -> snapshots.mark().index());
         if (!options.id().equals(GroupId.METADATA)) {
@@ -189,7 +198,17 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (quarantined.get() || (request instanceof AppendEntriesRequest append && !divergence.accepts(append))) {
             return "this replica is quarantined";
         }
+        // A later snapshot replaces the log, and so makes room.
+        if (request instanceof InstallSnapshotRequest && log.bytes() == 0 && !gate.admits(id(), 0, true)) {
+            return "this node has no room for the replica";
+        }
         return admission.refusal(request);
+    }
+
+    private boolean lacksRoom(AppendEntriesRequest request) {
+        boolean committed =
+                request.getCommittedIndex() >= request.getPrevLogIndex() + Math.max(1, request.getEntriesCount());
+        return !gate.admits(id(), request.getData().size(), committed) || waitsForRoom();
     }
 
     @Override
@@ -346,6 +365,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
+    public boolean keepsUp(PeerAddress peer) {
+        return successors.keepsUp(peer);
+    }
+
+    @Override
+    public boolean isReachable(PeerAddress peer) {
+        return successors.isReachable(peer);
+    }
+
+    @Override
     public long membershipIndex(long term) {
         return membership.indexIn(term);
     }
@@ -363,6 +392,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             }
             leadAgain.tick();
             logManager.tick();
+            successors.tick(waitsForRoom());
         }
     }
 
@@ -482,8 +512,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         return new ReplicaExport(state, log, reads, snapshots, trimmer.holds());
     }
 
-    /** Whether an append waits for room on the disk. */
-    boolean waitsForRoom() {
+    @Override
+    public boolean waitsForRoom() {
         return storage.waitsForRoom();
     }
 

@@ -2,21 +2,28 @@ package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.State;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.transport.RaftNodeOptions;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Who may lead after this replica: how far its peers are behind, and which of them it hands leadership to. */
 final class Successors {
     /** One this close behind has caught up well before JRaft gives the transfer up. */
     private static final long MAX_LAG = 1_000;
+
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final GroupId id;
     private final HostResources host;
@@ -26,6 +33,14 @@ final class Successors {
     private final RaftNodeOptions nodeOptions;
     private final Leadership leadership;
     private final CommittedMembership membership;
+    private final AtomicBoolean leaving = new AtomicBoolean();
+
+    /** The log's last index at the sample before the latest. */
+    private volatile long earlierIndex;
+
+    // On the ticking thread:
+    private long sampledIndex;
+    private long sampledNanos = System.nanoTime();
 
     Successors(
             GroupId id,
@@ -66,11 +81,54 @@ final class Successors {
     OptionalLong neededFrom() {
         Membership now = membership.current();
         return Stream.concat(now.voters().stream(), now.learners().stream())
-                .filter(peer -> !host.transport().liveness().isSuspect(peer.host(), peer.port()))
+                .filter(this::isReachable)
                 .flatMap(peer -> lag(peer).stream())
                 .mapToLong(entries -> log.lastIndex() + 1 - entries)
                 .filter(next -> next >= log.firstIndex())
                 .min();
+    }
+
+    /** See {@link RaftGroup#keepsUp}. */
+    boolean keepsUp(PeerAddress peer) {
+        return isReachable(peer)
+                && lag(peer)
+                        .filter(entries -> entries <= Math.max(0, log.lastIndex() - earlierIndex))
+                        .isPresent();
+    }
+
+    boolean isReachable(PeerAddress peer) {
+        return !host.transport().liveness().isSuspect(peer.host(), peer.port());
+    }
+
+    void tick(boolean waitsForRoom) {
+        long now = System.nanoTime();
+        if (now - sampledNanos < SAMPLE_NANOS) {
+            return;
+        }
+        sampledNanos = now;
+        earlierIndex = sampledIndex;
+        sampledIndex = log.lastIndex();
+        if (waitsForRoom && node.getNodeState() == State.STATE_LEADER && leaving.compareAndSet(false, true)) {
+            host.pool().execute(() -> {
+                try {
+                    leaveFullDisk();
+                } finally {
+                    leaving.set(false);
+                }
+            });
+        }
+    }
+
+    /** A leader that cannot write serves nothing, and may just have been elected. It yields if a majority has stored what it could not. */
+    private void leaveFullDisk() {
+        Set<PeerAddress> voters = membership.current().voters();
+        long unwritten = log.lastIndex() + 1;
+        List<PeerAddress> ahead = voters.stream()
+                .filter(peer -> nodeOptions.nextIndex(Peers.toJraft(peer)).orElse(0) > unwritten && isReachable(peer))
+                .toList();
+        if (ahead.size() > voters.size() / 2) {
+            transferToHolder(ahead.get(id.partition() % ahead.size()), unwritten);
+        }
     }
 
     /** See {@link RaftGroup#transferLeadership}. */
@@ -104,9 +162,7 @@ final class Successors {
 
     /** While leadership is handed over nobody leads: it is tried only with who can be expected to take it. */
     private boolean canTakeOver(PeerAddress to) {
-        return membership.current().voters().contains(to)
-                && !host.transport().liveness().isSuspect(to.host(), to.port())
-                && isCaughtUp(to);
+        return membership.current().voters().contains(to) && isReachable(to) && isCaughtUp(to);
     }
 
     private CompletableFuture<Void> refused(String why) {

@@ -96,8 +96,8 @@ final class AppendEntriesHandler {
                 : request;
     }
 
-    private static boolean waitsForRoom(Node node) {
-        return node.getOptions() instanceof RaftNodeOptions options && options.waitsForRoom();
+    private static boolean lacksRoom(Node node, AppendEntriesRequest request) {
+        return node.getOptions() instanceof RaftNodeOptions options && options.lacksRoomFor(request);
     }
 
     /** A group runs here no longer. */
@@ -117,7 +117,7 @@ final class AppendEntriesHandler {
                 call.sendResponse(refusal);
                 return;
             }
-            answer = handed(node, call, request, !MessageType.isHeartbeat(request) && waitsForRoom(node));
+            answer = handed(node, call, request, !MessageType.isHeartbeat(request) && lacksRoom(node, request));
         }
         if (answer != null) {
             call.sendResponse(answer);

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -66,7 +65,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile @Nullable PeerId firstLeader;
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
-    private volatile BooleanSupplier waitsForRoom = () -> false;
+    private volatile Predicate<AppendEntriesRequest> lacksRoom = request -> false;
     private volatile LongSupplier trimmedUpTo = () -> 0;
     private volatile RequestGate gate = request -> null;
     private volatile Predicate<Message> copies = request -> false;
@@ -104,13 +103,13 @@ public final class RaftNodeOptions extends NodeOptions {
         firstLeader = voter;
     }
 
-    /** Tells whether the node's log waits for room on the disk; it is sent no entries meanwhile. */
-    public void waitsForRoom(BooleanSupplier waits) {
-        waitsForRoom = waits;
+    /** Tells whether the node has no room on its disk for a request; it is sent no entries meanwhile. */
+    public void lacksRoom(Predicate<AppendEntriesRequest> lacks) {
+        lacksRoom = lacks;
     }
 
-    boolean waitsForRoom() {
-        return waitsForRoom.getAsBoolean();
+    boolean lacksRoomFor(AppendEntriesRequest request) {
+        return lacksRoom.test(request);
     }
 
     /** Tells the last index that the node's log has trimmed. */

@@ -9,15 +9,21 @@ import io.raftmq.broker.console.view.Field;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.http.HttpError;
 import io.raftmq.broker.http.Params;
+import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.wire.text.Sizes;
 import java.util.List;
+import java.util.Map;
 
 /** Changes to nodes and to the placement of partitions. */
 public final class NodeActions {
     private static final Field NODE = Field.subject("node", "col.node");
     private static final Field TOPIC = Field.subject("topic", "col.topic");
     private static final Field PARTITION = Field.subject("partition", "col.partition");
+    private static final String POLICY_KEY = "disk.full.policy";
+    private static final Field POLICY = Field.select("policy", "topic.diskFull", "refuse", "delete")
+            .withOption("")
+            .mandatory();
 
     static final Action SCRUB = new Action(
                     "node-scrub", "action.scrub", "action.scrubHelp", "node scrub", (request, form) -> {
@@ -90,10 +96,18 @@ public final class NodeActions {
                     })
             .with(TOPIC, PARTITION, Field.line("to", "field.newLeader", "2").mandatory());
 
+    static final Action DISK_POLICY = new Action(
+                    "disk-policy", "topic.diskFull", "action.diskPolicyHelp", "config set", (request, form) -> {
+                        request.admin().alterSettings(SettingsChange.setting(Map.of(POLICY_KEY, form.text("policy"))));
+                        return new Outcome(label("done.saved"), "/nodes");
+                    })
+            .with(POLICY)
+            .adding(form -> List.of(POLICY_KEY + "=" + POLICY.valueIn(form)));
+
     private NodeActions() {}
 
     public static void addTo(Site site) {
-        site.actions(SCRUB, DRAIN, UNDRAIN, REMOVE, MOVE, CANCEL_MOVE, TRANSFER);
+        site.actions(SCRUB, DRAIN, UNDRAIN, REMOVE, MOVE, CANCEL_MOVE, TRANSFER, DISK_POLICY);
     }
 
     private static Outcome started(String next) {

@@ -23,10 +23,14 @@ import io.raftmq.broker.http.HttpError;
 import io.raftmq.broker.http.WebRequest;
 import io.raftmq.broker.stats.ClusterStats;
 import io.raftmq.broker.stats.NodeStats;
+import io.raftmq.client.doctor.SpaceChecks;
+import io.raftmq.client.wire.DiskRoom;
+import io.raftmq.client.wire.proto.EarlyDeletion;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.QuarantinedReplica;
 import io.raftmq.client.wire.proto.ScrubState;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The list of nodes, and one node. */
@@ -73,10 +77,15 @@ public final class NodePages {
                                     .map(cell -> node.isMissing() ? Cell.NONE : cell))
                     .toArray(Cell[]::new));
         }
-        return new Page(Section.NODES, "nodes.about")
-                .add(nodes)
-                .add(laggingReplicas(cluster, -1))
-                .add(elections(cluster.elections().stream()));
+        Page page = new Page(Section.NODES, "nodes.about")
+                .offer(NodeActions.DISK_POLICY.button("policy", "refuse"))
+                .add(nodes);
+        List<EarlyDeletion> deletions =
+                SpaceChecks.deletions(cluster.nodes().stream().map(NodeStats::report));
+        if (!deletions.isEmpty()) {
+            page.add(earlyDeletions(deletions));
+        }
+        return page.add(laggingReplicas(cluster, -1)).add(elections(cluster.elections().stream()));
     }
 
     private static Page detail(WebRequest request, ClusterStats cluster) {
@@ -117,6 +126,12 @@ public final class NodePages {
                             .and("col.uptime", seconds(report.getUptimeMs() / 1_000.0))
                             .and("node.heap", share(report.getHeapUsedBytes(), report.getHeapMaxBytes()))
                             .and("node.free", share(report.getDiskFreeBytes(), report.getDiskTotalBytes()))
+                            .and("node.room", bytes((double) DiskRoom.of(report)))
+                            .and(
+                                    "node.timeLeft",
+                                    report.getDisk().getSecondsLeft() > 0
+                                            ? seconds((double) report.getDisk().getSecondsLeft())
+                                            : Cell.NONE)
                             .and("node.log", bytes((double) report.getLogBytes()))
                             .and("node.state", bytes((double) report.getStateBytes())))
                     .add(scrub(report.getScrub()));
@@ -126,6 +141,28 @@ public final class NodePages {
                         .filter(partition -> partition.placement().touches(id))))
                 .add(elections(cluster.elections().stream()
                         .filter(each -> each.winner() == id || each.report().getPreviousLeader() == id)));
+    }
+
+    private static Table earlyDeletions(List<EarlyDeletion> deletions) {
+        Table table = new Table(
+                "deletions",
+                "deletions.title",
+                "deletions.empty",
+                "col.topic",
+                "col.group",
+                "deletions.messages",
+                "deletions.unconsumed",
+                "deletions.last");
+        for (EarlyDeletion row : deletions) {
+            boolean total = row.getGroup().isEmpty();
+            table.row(
+                    text(row.getTopic()).to(Links.topic(row.getTopic())),
+                    total ? label("deletions.total") : text(row.getGroup()).to(Links.group(row.getGroup())),
+                    total ? count(row.getMessages()) : Cell.NONE,
+                    count(row.getUnconsumed()).alarming(),
+                    time(row.getLastMs()));
+        }
+        return table;
     }
 
     private static Block scrub(ScrubState scrub) {

@@ -14,6 +14,8 @@ import io.raftmq.broker.stats.GroupStats;
 import io.raftmq.broker.stats.NodeStats;
 import io.raftmq.broker.stats.PartitionStats;
 import io.raftmq.client.doctor.HostChecks;
+import io.raftmq.client.doctor.SpaceChecks;
+import io.raftmq.client.wire.proto.EarlyDeletion;
 import io.raftmq.client.wire.proto.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +39,7 @@ final class Problems {
         }
         cluster.nodes().forEach(node -> problems.checkNode(node, cluster.timeMs()));
         problems.checkPartitions(cluster);
+        problems.checkDeletions(cluster);
         List<Block.Notice> found = problems.found;
         if (found.isEmpty()) {
             found.add(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
@@ -69,15 +72,7 @@ final class Problems {
                     "problem.nodeAdvice");
             return;
         }
-        if (HostChecks.lacksDiskSpace(report)) {
-            add(
-                    report.getDiskFull() ? Tone.BAD : Tone.WARN,
-                    report.getDiskFull()
-                            ? label("problem.diskFull", id)
-                            : label("problem.disk", id, report.getDiskUsedPercent()),
-                    link,
-                    "problem.diskAdvice");
-        }
+        checkSpace(report, link);
         if (HostChecks.hasHungDisk(report)) {
             add(
                     Tone.BAD,
@@ -109,6 +104,39 @@ final class Problems {
                     label("problem.certificate", id, time(expiry)),
                     link,
                     "problem.certificateAdvice");
+        }
+    }
+
+    private void checkSpace(NodeReport report, String link) {
+        int id = report.getNodeId();
+        long left = report.getDisk().getSecondsLeft();
+        if (report.getDiskFull()) {
+            add(Tone.BAD, label("problem.diskFull", id), link, "problem.diskAdvice");
+        } else if (SpaceChecks.lacksDiskSpace(report)) {
+            add(
+                    Tone.WARN,
+                    left > 0
+                            ? label("problem.diskFilling", id, report.getDiskUsedPercent(), seconds((double) left))
+                            : label("problem.disk", id, report.getDiskUsedPercent()),
+                    link,
+                    "problem.diskAdvice");
+        }
+        if (SpaceChecks.waitingReplicas(report) > 0) {
+            add(
+                    Tone.WARN,
+                    label("problem.waiting", id, SpaceChecks.waitingReplicas(report)),
+                    link,
+                    "problem.waitingAdvice");
+        }
+    }
+
+    private void checkDeletions(ClusterStats cluster) {
+        long lost = SpaceChecks.deletions(cluster.nodes().stream().map(NodeStats::report)).stream()
+                .filter(row -> row.getGroup().isEmpty() && SpaceChecks.isRecentLoss(row, cluster.timeMs()))
+                .mapToLong(EarlyDeletion::getUnconsumed)
+                .sum();
+        if (lost > 0) {
+            add(Tone.BAD, label("problem.deleted", count(lost)), "/nodes", "problem.deletedAdvice");
         }
     }
 

@@ -15,6 +15,7 @@ import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Table;
 import io.raftmq.broker.http.Params;
 import io.raftmq.broker.http.WebRequest;
+import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.ProducerAudit;
 import io.raftmq.client.TopicSettings;
@@ -29,7 +30,8 @@ public final class TopicActions {
         Field.line("retention", "col.retention", "3d"), Field.line("retention-bytes", "topic.retentionBytes", "none"),
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
                 Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
-        Field.line("dedupe-window", "topic.dedupe", "4h")
+        Field.line("dedupe-window", "topic.dedupe", "4h"),
+                Field.select("disk-full-policy", "topic.diskFull", "", "DEFAULT", "DELETE", "REFUSE")
     };
 
     static final Action CREATE = new Action(
@@ -102,7 +104,8 @@ public final class TopicActions {
                 Inputs.choice(form, "flush", FlushMode.class),
                 form.optional("max-message-bytes", size -> Math.toIntExact(Sizes.parse(size)))
                         .orElse(null),
-                Inputs.duration(form, "dedupe-window"));
+                Inputs.duration(form, "dedupe-window"),
+                Inputs.choice(form, "disk-full-policy", DiskFullPolicy.class));
     }
 
     /** A forgotten unit would delete nearly everything. */

@@ -78,6 +78,7 @@ public final class TopicPages {
     private static Page detail(String name, ClusterStats cluster, History history) {
         TopicStats topic = cluster.topic(name).orElseThrow(() -> HttpError.notFound("there is no topic " + name));
         TopicConfig config = topic.topic().config();
+        String diskFull = config.diskFullPolicy().name().replace("DISK_FULL_", "");
         String flush = config.syncBeforeAck() ? "SYNC" : "ASYNC";
         Page page = new Page(Section.TOPICS, text(name))
                 .offer(
@@ -101,7 +102,9 @@ public final class TopicPages {
                                 "max-message-bytes",
                                 Sizes.format(config.maxMessageBytes()),
                                 "dedupe-window",
-                                Durations.format(Duration.ofMillis(config.dedupeWindowMs()))),
+                                Durations.format(Duration.ofMillis(config.dedupeWindowMs())),
+                                "disk-full-policy",
+                                diskFull),
                         TopicActions.AUDIT.button("topic", name),
                         TopicActions.DELETE.button("topic", name));
         if (!topic.isComplete()) {
@@ -151,6 +154,7 @@ public final class TopicPages {
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
+                        .and("topic.diskFull", config.mayDeleteConsumed() ? text(diskFull) : label("topic.neverEarly"))
                         .and("topic.oldest", time(topic.oldestStoreTimeMs())));
     }
 

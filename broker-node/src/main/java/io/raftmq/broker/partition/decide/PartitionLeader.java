@@ -355,6 +355,11 @@ public final class PartitionLeader {
         return offset.decideDelete(group, nowMs);
     }
 
+    /** The oldest retained offset, with the trims that are proposed and not yet applied. */
+    public long logStartOffset() {
+        return pipeline.view().head.logStart();
+    }
+
     /** Lets go of what retention does not keep. */
     public Decision<Trimmed> decideTrim(Retention retention, long nowMs) {
         return trim.decide(retention, nowMs);

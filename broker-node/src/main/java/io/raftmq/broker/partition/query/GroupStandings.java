@@ -141,15 +141,22 @@ public final class GroupStandings {
 
     /** How many messages each group would never get if the queue began at {@code logStart}; groups that miss none are left out. */
     public Map<String, Long> skippedBelow(long logStart) {
-        Map<String, Long> skipped = new TreeMap<>();
+        Map<String, Long> skipped = positions();
+        skipped.values().removeIf(next -> next >= logStart);
+        skipped.replaceAll((group, next) -> logStart - next);
+        return skipped;
+    }
+
+    /** The first offset that each group has not come to, of those that have begun here. Readers of dead letters are left out. */
+    public Map<String, Long> positions() {
+        Map<String, Long> positions = new TreeMap<>();
         for (ConsumerGroup group : state.groups.all()) {
             long next = DeadLetterNames.isReader(group.name()) ? -1 : next(group);
-            long messages = logStart - Math.max(next, state.head.logStart());
-            if (next >= 0 && messages > 0) {
-                skipped.put(group.name(), messages);
+            if (next >= 0) {
+                positions.put(group.name(), Math.max(next, state.head.logStart()));
             }
         }
-        return skipped;
+        return positions;
     }
 
     /** The first offset that the group has not come to; -1 if it has not begun here. */

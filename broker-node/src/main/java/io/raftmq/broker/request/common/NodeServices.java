@@ -4,6 +4,7 @@ import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.disk.SendGate;
 import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -11,15 +12,10 @@ import io.raftmq.broker.quota.Quotas;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.raft.Scrubber;
-import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * The parts of a running node that request handlers are built from.
- *
- * @param diskAdmits whether the disk has free space for a send of that many bytes
- */
+/** The parts of a running node that request handlers are built from. */
 public record NodeServices(
         BrokerConfig config,
         LiveSettings settings,
@@ -32,7 +28,7 @@ public record NodeServices(
         Scrubber scrubber,
         BrokerCounters counters,
         Quotas quotas,
-        IntPredicate diskAdmits,
+        SendGate sendGate,
         IntSupplier diskUsedPercent,
         IntSupplier openConnections,
         LongSupplier monotonicNanos) {}

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.disk.SendGate;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.decide.Decision;
@@ -15,35 +15,33 @@ import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.BatchKind;
-import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.KeyedResult;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /** PRODUCE: checks a batch here, has its partition decide, and answers once it is committed. */
 final class ProduceHandler implements ApiHandler {
-    private static final int RETRY_DISK_FULL_MS = 1_000;
 
     private final PartitionLookup partitions;
-    private final IntPredicate diskAdmits;
+    private final SendGate gate;
     private final FlowControl flow;
     private final BrokerCounters counters;
     private final LongSupplier monotonicNanos;
 
     ProduceHandler(
             PartitionLookup partitions,
-            IntPredicate diskAdmits,
+            SendGate gate,
             FlowControl flow,
             BrokerCounters counters,
             LongSupplier monotonicNanos) {
         this.partitions = partitions;
         this.flow = flow;
-        this.diskAdmits = diskAdmits;
+        this.gate = gate;
         this.counters = counters;
         this.monotonicNanos = monotonicNanos;
     }
@@ -56,11 +54,9 @@ final class ProduceHandler implements ApiHandler {
         if (partition == null) {
             return;
         }
-        if (!diskAdmits.test(call.payloadBytes())) {
-            call.fail(Failures.of(
-                    ErrorCode.DISK_FULL,
-                    "the node's disk is nearly full; sends are refused until space is freed",
-                    RETRY_DISK_FULL_MS));
+        Failure noRoom = gate.refusal(partition.group(), call.payloadBytes());
+        if (noRoom != null) {
+            call.fail(noRoom);
             return;
         }
         CheckedBatch batch;

@@ -75,7 +75,7 @@ public final class GroupIndex {
     }
 
     /** Bytes of the entries in [from, end), about. */
-    synchronized long bytes(long from, long end) {
+    public synchronized long bytes(long from, long end) {
         return extents.bytes(from, end);
     }
 

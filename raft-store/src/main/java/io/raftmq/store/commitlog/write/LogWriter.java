@@ -110,7 +110,8 @@ public final class LogWriter {
         return left(Urgency.ORDINARY);
     }
 
-    private long left(Urgency urgency) {
+    /** Bytes left for requests of that urgency, as of the last measurement of the disk. */
+    public long left(Urgency urgency) {
         Segment open = stream.segment();
         return files.left(urgency, open.allocated() - open.end() + space.nextBytes());
     }

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.write;
 
+import io.raftmq.store.commitlog.segment.Segment;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,6 +16,7 @@ public final class ReclaimPressure {
     private final double least;
     private final LongSupplier used;
     private final LongSupplier left;
+    private volatile boolean urgent;
 
     /**
      * @param least the share while there is room; 0 stays 0
@@ -32,6 +34,9 @@ public final class ReclaimPressure {
         if (least == 0) {
             return 0;
         }
+        if (urgent) {
+            return MOST;
+        }
         double bytes = used.getAsLong();
         double fullness = bytes / Math.max(1, bytes + left.getAsLong());
         double pressure = (fullness - FROM_FULLNESS) / (TO_FULLNESS - FROM_FULLNESS);
@@ -41,5 +46,22 @@ public final class ReclaimPressure {
     /** Whether that is more than in times of room. */
     boolean isFelt(double maxLiveShare) {
         return maxLiveShare > least;
+    }
+
+    /** While on, the share is at its highest, however full the log itself is. */
+    public void urgent(boolean on) {
+        urgent = on;
+    }
+
+    /** Bytes of trimmed entries that the segment gives back at the highest share. */
+    public static long gain(Segment segment) {
+        if (!segment.isSettled()) {
+            return 0;
+        }
+        if (segment.liveEntries() == 0) {
+            return segment.allocated();
+        }
+        long live = segment.liveBytes();
+        return live <= MOST * segment.entryBytesAtEnd() ? segment.entryBytesAtEnd() - live : 0;
     }
 }
