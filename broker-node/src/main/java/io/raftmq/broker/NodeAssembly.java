@@ -241,7 +241,7 @@ final class NodeAssembly {
                         storage.metaForwarder(),
                         storage.timer(),
                         disk::usedPercent,
-                        pressure::usage,
+                        pressure::usage, pressure::tooLarge,
                         () -> meta.image().index(),
                         quarantine::damaged,
                         stopNode),

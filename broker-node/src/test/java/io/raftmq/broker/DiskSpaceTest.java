@@ -98,6 +98,7 @@ class DiskSpaceTest {
                 .hasMessageMatching(".*node 1 needs .* MiB and has room for .*");
         assertThat(receive("orders", 2)).isEqualTo(2);
         assertThat(first("bulk")).isZero();
+Nodes.await("doctor names the replica", () -> findings().contains("bulk/0 needs"));
 
         admin.alterTopic("bulk", 0, TopicSettings.defaults().withRetentionBytes(4L * MIB));
         Nodes.await("the replica is back", () -> partition("bulk").replicas().size() == 3);
@@ -143,10 +144,10 @@ class DiskSpaceTest {
         start("224MiB", 1, 2);
         admin.createTopic("forever", 1, TopicSettings.defaults().withRetention(Duration.ofMillis(-1)));
         admin.createTopic("guarded", 1, TopicSettings.defaults().withDiskFullPolicy(DiskFullPolicy.REFUSE));
-        for (String topic : List.of("waiting", "done", "flood")) {
+        for (String topic : List.of("waiting", "done", "flood", "%RETRY%guarded", "%DEAD%forever")) {
             admin.createTopic(topic, 1, TopicSettings.defaults());
         }
-        receive("waiting", 0);
+        receive("waiting", 0); receive("guarded", 0); send("%RETRY%guarded", 2); send("%DEAD%forever", 2);
         for (String topic : List.of("forever", "guarded", "waiting")) {
             send(topic, 4);
         }
@@ -158,7 +159,7 @@ class DiskSpaceTest {
             reader.commit(Map.of(new TopicPartition("done", 0), 100L));
         }
 
-        send("flood", 55);
+        send("flood", 51);
         Nodes.await(
                 "consumed messages are deleted",
                 () -> findings().contains(" of done")
@@ -172,7 +173,7 @@ class DiskSpaceTest {
         Nodes.await("the loss is reported", () -> findings().contains("waiting lost 3 of waiting"));
         assertThat(receive("waiting", 1)).isEqualTo(1);
         assertThat(receive("guarded", 4)).isEqualTo(4);
-        assertThat(first("forever")).isZero();
+        assertThat(List.of("forever", "%RETRY%guarded", "%DEAD%forever")).allMatch(topic -> first(topic) == 0);
         Nodes.await(
                 "all consumed messages but the newest are counted",
                 () -> cluster.metric("raftmq_disk_deleted_messages_total{consumed=\"true\"}") == 99);

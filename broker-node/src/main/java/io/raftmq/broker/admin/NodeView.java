@@ -79,7 +79,7 @@ public record NodeView(
         if (leaderless > 0) {
             reasons.add(Counts.of(leaderless, "replica has", "replicas have") + " no known leader");
         }
-        int behind = host.behind();
+        int behind = host.behind(pressure.waitingForRoom());
         if (behind > 0) {
             reasons.add(Counts.of(
                     behind,

@@ -1,5 +1,7 @@
 package io.raftmq.broker.cluster;
 
+import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
+import io.raftmq.client.wire.proto.ReplicaSize;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DamagedReplica;
@@ -48,6 +50,7 @@ public final class NodeAgent {
     private final ScheduledExecutorService timer;
     private final IntSupplier diskUsedPercent;
     private final Supplier<DiskUsage> diskUsage;
+private final Consumer<List<ReplicaSize>> tooLarge;
     private final LongSupplier metadataIndex;
     private final Supplier<Set<GroupId>> damaged;
     private final Consumer<String> stopNode;
@@ -69,7 +72,7 @@ public final class NodeAgent {
             MetadataForwarder gateway,
             ScheduledExecutorService timer,
             IntSupplier diskUsedPercent,
-            Supplier<DiskUsage> diskUsage,
+            Supplier<DiskUsage> diskUsage, Consumer<List<ReplicaSize>> tooLarge,
             LongSupplier metadataIndex,
             Supplier<Set<GroupId>> damaged,
             Consumer<String> stopNode) {
@@ -78,7 +81,7 @@ public final class NodeAgent {
         this.gateway = gateway;
         this.timer = timer;
         this.diskUsedPercent = diskUsedPercent;
-        this.diskUsage = diskUsage;
+        this.diskUsage = diskUsage; this.tooLarge = tooLarge;
         this.metadataIndex = metadataIndex;
         this.damaged = damaged;
         this.stopNode = stopNode;
@@ -156,7 +159,8 @@ public final class NodeAgent {
         gateway.call(MetaApi.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)
                 .whenCompleteAsync(
                         (answer, thrown) -> {
-                            Failure failure =
+                            if (answer instanceof NodeHeartbeatResponse response) { tooLarge.accept(response.getTooLargeList()); }
+Failure failure =
                                     thrown == null ? Failures.of(ErrorCode.INTERNAL, "") : gateway.failure(thrown);
                             ErrorCode code = ErrorCode.of(failure.getCode());
                             if (thrown != null && (code == ErrorCode.FENCED || code == ErrorCode.UNKNOWN_NODE)) {

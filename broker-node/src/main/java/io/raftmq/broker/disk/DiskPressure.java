@@ -1,5 +1,9 @@
 package io.raftmq.broker.disk;
 
+import java.util.TreeSet;
+import java.util.Set;
+import io.raftmq.meta.model.Topic;
+import java.util.stream.Collectors;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.LiveSettings;
@@ -42,7 +46,8 @@ public final class DiskPressure implements AutoCloseable {
     /** Five minutes: a disk at its threshold crosses it every few seconds. */
     private static final int ROUNDS_BETWEEN_WARNINGS = 600;
 
-    private static final int MAX_SIZES = 10_000;
+    private static final int MAX_NAMED = 100;
+private static final int MAX_SIZES = 10_000;
     private static final long MIN_SIZE_BYTES = 64 << 10;
 
     private final DiskWatch disk;
@@ -57,9 +62,12 @@ public final class DiskPressure implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("disk-pressure", true));
     private volatile DiskUsage usage = DiskUsage.getDefaultInstance();
+private volatile Map<GroupId, Long> tooLarge = Map.of();
 
     // On the thread:
-    private long round;
+    private long scannedIndex = -1;
+private boolean lacksReplicas;
+private long round;
     private long announceUntil;
     private long warnFrom;
     private long roundsReclaimable;
@@ -108,7 +116,7 @@ public final class DiskPressure implements AutoCloseable {
             if (disk.isShort()) {
                 leaders.handOver(System.nanoTime());
             }
-            compactIfNeeded(now);
+            compactIfNeeded();
             warn();
         } catch (RuntimeException e) {
             LOG.error("disk: unexpected error while checking the disk's space", e);
@@ -116,6 +124,7 @@ public final class DiskPressure implements AutoCloseable {
     }
 
     private void measure(MetadataImage now) {
+if (now.index() != scannedIndex) { scannedIndex = now.index(); lacksReplicas = absentReplicas(now) > 0; }
         StoreStats stats = store.stats();
         List<ReplicaSize> sizes =
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
@@ -126,7 +135,7 @@ public final class DiskPressure implements AutoCloseable {
         usage = DiskUsage.newBuilder()
                 .setRoomBytes(disk.roomBytes())
                 .setBytesToRelease(toRelease)
-                .addAllReplicas(sizes)
+                .addAllReplicas(sizes).setLacksReplicas(lacksReplicas)
                 .build();
         disks.heard(DiskStatus.newBuilder()
                 .setNodeId(disks.nodeId())
@@ -163,9 +172,9 @@ public final class DiskPressure implements AutoCloseable {
                 .toList();
     }
 
-    private void compactIfNeeded(MetadataImage now) {
+    private void compactIfNeeded() {
         boolean useful = disk.reading().reclaimable() > 0
-                && (disk.isShort() || !disks.own().paused().isEmpty() || absentReplicas(now) > 0);
+                && (disk.isShort() || !disks.own().paused().isEmpty() || lacksReplicas);
         roundsReclaimable = useful ? roundsReclaimable + 1 : 0;
         store.logSpace().compact(roundsReclaimable > ROUNDS_BEFORE_COMPACTION);
     }
@@ -195,7 +204,24 @@ public final class DiskPressure implements AutoCloseable {
         return usage;
     }
 
-    /** For the node's report and metrics. */
+    /** Takes the metadata leader's list of the replicas that this node lacks and has no room for. */
+public void tooLarge(List<ReplicaSize> replicas) {
+tooLarge = replicas.stream().collect(Collectors.toMap(each -> new GroupId(each.getTopicUid(), each.getPartition()), ReplicaSize::getBytes));
+}
+
+/** The replicas that are paused or do not fit. That can last, so they do not keep the node from being ready. */
+public Set<GroupId> waitingForRoom() {
+Set<GroupId> waiting = new TreeSet<>(tooLarge.keySet());
+waiting.addAll(pause.paused());
+return waiting;
+}
+
+private String describe(GroupId id) {
+Long bytes = tooLarge.get(id);
+return image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition() + (bytes == null ? " is paused" : " needs " + ((bytes >> 20) + 1) + " MiB");
+}
+
+/** For the node's report and metrics. */
     public DiskState state() {
         return DiskState.newBuilder()
                 .setRoomBytes(disk.roomBytes())
@@ -203,7 +229,7 @@ public final class DiskPressure implements AutoCloseable {
                 .setFilling(isFilling())
                 .setSecondsLeft(forecast.secondsLeft())
                 .setPausedReplicas(pause.paused().size())
-                .setAbsentReplicas(absentReplicas(image.get()))
+                .setAbsentReplicas(absentReplicas(image.get())).addAllWaiting(waitingForRoom().stream().limit(MAX_NAMED).map(this::describe).toList())
                 .build();
     }
 

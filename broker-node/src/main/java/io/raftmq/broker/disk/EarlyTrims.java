@@ -1,5 +1,8 @@
 package io.raftmq.broker.disk;
 
+import java.util.Optional;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.runtime.Audience;
@@ -121,9 +124,14 @@ final class EarlyTrims {
     }
 
     private boolean mayForce(MetadataImage image, GroupId id) {
-        return image.topic(id.topicUid())
-                .filter(topic ->
-                        topic.config().mayDeleteUnconsumed(settings.current().deletesUnconsumed()))
-                .isPresent();
-    }
+        return image.topic(id.topicUid()).filter(topic -> mayForce(image, topic, settings.current().deletesUnconsumed())).isPresent();
+}
+
+/** A classic group's retries and dead letters are copies in topics of its own, which inherit the protection of what it reads. */
+private static boolean mayForce(MetadataImage image, Topic topic, boolean byDefault) {
+boolean sourcesAllow = Optional.ofNullable(TopicNames.groupOf(topic.name())).flatMap(image::group).stream()
+.flatMap(group -> group.subscriptions().keySet().stream()).flatMap(name -> image.topic(name).stream())
+.allMatch(source -> source.config().mayDeleteUnconsumed(byDefault));
+return topic.config().mayDeleteUnconsumed(byDefault && sourcesAllow);
+}
 }

@@ -194,11 +194,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
      * Replicas here that may yet lack something of what was committed while this node was away; all that it lost with an earlier
      * directory, too, until they are copied here again. Who stops another node before that may stop the last one that has them.
      */
-    public int behind() {
+    public int behind(Set<GroupId> waitingForRoom) {
         int late = firstCatchUp.hasBegun()
                 ? firstCatchUp.behind()
                 : partitions.all().size();
-        return late + Repair.unfilled(image.get(), nodeId);
+        return late + Repair.unfilled(image.get(), nodeId, waitingForRoom);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.raftmq.client.wire.proto.RaftmqBatch;
 import io.raftmq.client.wire.proto.RaftmqClaims;
 import io.raftmq.client.wire.proto.RaftmqConfig;
 import io.raftmq.client.wire.proto.RaftmqDeadletter;
+import io.raftmq.client.wire.proto.RaftmqDisk;
 import io.raftmq.client.wire.proto.RaftmqFilter;
 import io.raftmq.client.wire.proto.RaftmqForward;
 import io.raftmq.client.wire.proto.RaftmqGateway;
@@ -59,6 +60,7 @@ final class ProtobufSamples {
                         RaftmqClaims.getDescriptor(),
                         RaftmqConfig.getDescriptor(),
                         RaftmqDeadletter.getDescriptor(),
+                        RaftmqDisk.getDescriptor(),
                         RaftmqFilter.getDescriptor(),
                         RaftmqHeld.getDescriptor(),
                         RaftmqModes.getDescriptor(),

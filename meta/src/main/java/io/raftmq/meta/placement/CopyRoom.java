@@ -66,7 +66,7 @@ final class CopyRoom {
     }
 
     /** The leader's figure if there is one: a replica that lags may lack entries, or trims. */
-    private long size(Partition partition) {
+    long size(Partition partition) {
         NodeSpace leader = reports.space(partition.leader());
         return leader.isKnown()
                 ? leader.bytesOf(partition.id())

@@ -34,7 +34,9 @@ import java.util.stream.Collectors;
 
 /** Decides about nodes: registration, liveness, draining and removal. */
 final class NodeRules {
-    private final int heartbeatMs;
+    private static final int MAX_TOO_LARGE = 10_000;
+
+private final int heartbeatMs;
     private final int supported;
 
     NodeRules(int heartbeatMs, int supported) {
@@ -101,7 +103,9 @@ final class NodeRules {
                             NodeLimitDeclared.newBuilder().setId(node.id()).setMaxReplicas(limit))
                     .build());
         }
-        return new Decision(records, committed -> NodeHeartbeatResponse.getDefaultInstance());
+        NodeHeartbeatResponse.Builder answer = NodeHeartbeatResponse.newBuilder();
+if (request.getDisk().getLacksReplicas()) { Repair.tooLarge(image, memory.reports().at(now), node.id()).limit(MAX_TOO_LARGE).forEach(answer::addTooLarge); }
+return new Decision(records, committed -> answer.build());
     }
 
     private static int replicaLimit(int declared) {

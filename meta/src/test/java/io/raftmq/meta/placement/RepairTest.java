@@ -78,18 +78,18 @@ class RepairTest {
         World world = World.of(3);
         world.create("t", 2, 3);
         world.create("once", 3, 1);
-        assertThat(Repair.unfilled(world.image, 2)).isZero();
+        assertThat(Repair.unfilled(world.image, 2, Set.of())).isZero();
         world.kill(2);
         world.register(2, directory(2, 1), "");
         world.tick();
-        assertThat(Repair.unfilled(world.image, 2))
+        assertThat(Repair.unfilled(world.image, 2, Set.of()))
                 .as("the lone ones are gone for good")
                 .isEqualTo(2);
-        assertThat(Repair.unfilled(world.image, 1)).isZero();
+        assertThat(Repair.unfilled(world.image, 1, Set.of())).isZero();
         Partition first = world.partition("t", 0);
         world.report(
                 1, first.id(), 1, 2, first.targets().stream().map(Replica::peer).toList(), List.of());
-        assertThat(Repair.unfilled(world.image, 2)).isEqualTo(1);
+        assertThat(Repair.unfilled(world.image, 2, Set.of())).isEqualTo(1);
     }
 
     @Test

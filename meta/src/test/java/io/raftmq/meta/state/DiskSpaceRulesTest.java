@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,7 +89,10 @@ class DiskSpaceRulesTest {
         beat(3, 250, 0);
         assertThat(moving()).hasSize(2);
         assertThat(moving()).hasSize(2);
-        beat(3, 350, 0);
+        NodeHeartbeatRequest.Builder asking = heartbeat(3, 50, 0);
+asking.getDiskBuilder().setLacksReplicas(true);
+assertThat(((NodeHeartbeatResponse) world.ask(ApiKey.NODE_HEARTBEAT, asking.build())).getTooLargeList()).extracting(ReplicaSize::getBytes).containsExactly(100L);
+beat(3, 350, 0);
         assertThat(moving()).hasSize(3);
     }
 
