@@ -98,7 +98,7 @@ class DiskSpaceTest {
                 .hasMessageMatching(".*node 1 needs .* MiB and has room for .*");
         assertThat(receive("orders", 2)).isEqualTo(2);
         assertThat(first("bulk")).isZero();
-Nodes.await("doctor names the replica", () -> findings().contains("bulk/0 needs"));
+        Nodes.await("doctor names the replica", () -> findings().contains("bulk/0 needs"));
 
         admin.alterTopic("bulk", 0, TopicSettings.defaults().withRetentionBytes(4L * MIB));
         Nodes.await("the replica is back", () -> partition("bulk").replicas().size() == 3);
@@ -147,7 +147,10 @@ Nodes.await("doctor names the replica", () -> findings().contains("bulk/0 needs"
         for (String topic : List.of("waiting", "done", "flood", "%RETRY%guarded", "%DEAD%forever")) {
             admin.createTopic(topic, 1, TopicSettings.defaults());
         }
-        receive("waiting", 0); receive("guarded", 0); send("%RETRY%guarded", 2); send("%DEAD%forever", 2);
+        receive("waiting", 0);
+        receive("guarded", 0);
+        send("%RETRY%guarded", 2);
+        send("%DEAD%forever", 2);
         for (String topic : List.of("forever", "guarded", "waiting")) {
             send(topic, 4);
         }

@@ -1,15 +1,15 @@
 package io.raftmq.broker.cluster;
 
-import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
-import io.raftmq.client.wire.proto.ReplicaSize;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DamagedReplica;
 import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
+import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
+import io.raftmq.client.wire.proto.ReplicaSize;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class NodeAgent {
     private final ScheduledExecutorService timer;
     private final IntSupplier diskUsedPercent;
     private final Supplier<DiskUsage> diskUsage;
-private final Consumer<List<ReplicaSize>> tooLarge;
+    private final Consumer<List<ReplicaSize>> tooLarge;
     private final LongSupplier metadataIndex;
     private final Supplier<Set<GroupId>> damaged;
     private final Consumer<String> stopNode;
@@ -72,7 +72,8 @@ private final Consumer<List<ReplicaSize>> tooLarge;
             MetadataForwarder gateway,
             ScheduledExecutorService timer,
             IntSupplier diskUsedPercent,
-            Supplier<DiskUsage> diskUsage, Consumer<List<ReplicaSize>> tooLarge,
+            Supplier<DiskUsage> diskUsage,
+            Consumer<List<ReplicaSize>> tooLarge,
             LongSupplier metadataIndex,
             Supplier<Set<GroupId>> damaged,
             Consumer<String> stopNode) {
@@ -81,7 +82,8 @@ private final Consumer<List<ReplicaSize>> tooLarge;
         this.gateway = gateway;
         this.timer = timer;
         this.diskUsedPercent = diskUsedPercent;
-        this.diskUsage = diskUsage; this.tooLarge = tooLarge;
+        this.diskUsage = diskUsage;
+        this.tooLarge = tooLarge;
         this.metadataIndex = metadataIndex;
         this.damaged = damaged;
         this.stopNode = stopNode;
@@ -159,8 +161,10 @@ private final Consumer<List<ReplicaSize>> tooLarge;
         gateway.call(MetaApi.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)
                 .whenCompleteAsync(
                         (answer, thrown) -> {
-                            if (answer instanceof NodeHeartbeatResponse response) { tooLarge.accept(response.getTooLargeList()); }
-Failure failure =
+                            if (answer instanceof NodeHeartbeatResponse response) {
+                                tooLarge.accept(response.getTooLargeList());
+                            }
+                            Failure failure =
                                     thrown == null ? Failures.of(ErrorCode.INTERNAL, "") : gateway.failure(thrown);
                             ErrorCode code = ErrorCode.of(failure.getCode());
                             if (thrown != null && (code == ErrorCode.FENCED || code == ErrorCode.UNKNOWN_NODE)) {

@@ -1,9 +1,5 @@
 package io.raftmq.broker.disk;
 
-import java.util.TreeSet;
-import java.util.Set;
-import io.raftmq.meta.model.Topic;
-import java.util.stream.Collectors;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.LiveSettings;
@@ -16,6 +12,7 @@ import io.raftmq.client.wire.proto.DiskStatus;
 import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.ReplicaSize;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.StoreStats;
@@ -23,10 +20,13 @@ import io.raftmq.store.raft.RaftStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +47,7 @@ public final class DiskPressure implements AutoCloseable {
     private static final int ROUNDS_BETWEEN_WARNINGS = 600;
 
     private static final int MAX_NAMED = 100;
-private static final int MAX_SIZES = 10_000;
+    private static final int MAX_SIZES = 10_000;
     private static final long MIN_SIZE_BYTES = 64 << 10;
 
     private final DiskWatch disk;
@@ -62,12 +62,12 @@ private static final int MAX_SIZES = 10_000;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("disk-pressure", true));
     private volatile DiskUsage usage = DiskUsage.getDefaultInstance();
-private volatile Map<GroupId, Long> tooLarge = Map.of();
+    private volatile Map<GroupId, Long> tooLarge = Map.of();
 
     // On the thread:
     private long scannedIndex = -1;
-private boolean lacksReplicas;
-private long round;
+    private boolean lacksReplicas;
+    private long round;
     private long announceUntil;
     private long warnFrom;
     private long roundsReclaimable;
@@ -124,7 +124,10 @@ private long round;
     }
 
     private void measure(MetadataImage now) {
-if (now.index() != scannedIndex) { scannedIndex = now.index(); lacksReplicas = absentReplicas(now) > 0; }
+        if (now.index() != scannedIndex) {
+            scannedIndex = now.index();
+            lacksReplicas = absentReplicas(now) > 0;
+        }
         StoreStats stats = store.stats();
         List<ReplicaSize> sizes =
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
@@ -135,7 +138,8 @@ if (now.index() != scannedIndex) { scannedIndex = now.index(); lacksReplicas = a
         usage = DiskUsage.newBuilder()
                 .setRoomBytes(disk.roomBytes())
                 .setBytesToRelease(toRelease)
-                .addAllReplicas(sizes).setLacksReplicas(lacksReplicas)
+                .addAllReplicas(sizes)
+                .setLacksReplicas(lacksReplicas)
                 .build();
         disks.heard(DiskStatus.newBuilder()
                 .setNodeId(disks.nodeId())
@@ -205,23 +209,26 @@ if (now.index() != scannedIndex) { scannedIndex = now.index(); lacksReplicas = a
     }
 
     /** Takes the metadata leader's list of the replicas that this node lacks and has no room for. */
-public void tooLarge(List<ReplicaSize> replicas) {
-tooLarge = replicas.stream().collect(Collectors.toMap(each -> new GroupId(each.getTopicUid(), each.getPartition()), ReplicaSize::getBytes));
-}
+    public void tooLarge(List<ReplicaSize> replicas) {
+        tooLarge = replicas.stream()
+                .collect(Collectors.toMap(
+                        each -> new GroupId(each.getTopicUid(), each.getPartition()), ReplicaSize::getBytes));
+    }
 
-/** The replicas that are paused or do not fit. That can last, so they do not keep the node from being ready. */
-public Set<GroupId> waitingForRoom() {
-Set<GroupId> waiting = new TreeSet<>(tooLarge.keySet());
-waiting.addAll(pause.paused());
-return waiting;
-}
+    /** The replicas that are paused or do not fit. That can last, so they do not keep the node from being ready. */
+    public Set<GroupId> waitingForRoom() {
+        Set<GroupId> waiting = new TreeSet<>(tooLarge.keySet());
+        waiting.addAll(pause.paused());
+        return waiting;
+    }
 
-private String describe(GroupId id) {
-Long bytes = tooLarge.get(id);
-return image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition() + (bytes == null ? " is paused" : " needs " + ((bytes >> 20) + 1) + " MiB");
-}
+    private String describe(GroupId id) {
+        Long bytes = tooLarge.get(id);
+        return image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition()
+                + (bytes == null ? " is paused" : " needs " + ((bytes >> 20) + 1) + " MiB");
+    }
 
-/** For the node's report and metrics. */
+    /** For the node's report and metrics. */
     public DiskState state() {
         return DiskState.newBuilder()
                 .setRoomBytes(disk.roomBytes())
@@ -229,7 +236,11 @@ return image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "
                 .setFilling(isFilling())
                 .setSecondsLeft(forecast.secondsLeft())
                 .setPausedReplicas(pause.paused().size())
-                .setAbsentReplicas(absentReplicas(image.get())).addAllWaiting(waitingForRoom().stream().limit(MAX_NAMED).map(this::describe).toList())
+                .setAbsentReplicas(absentReplicas(image.get()))
+                .addAllWaiting(waitingForRoom().stream()
+                        .limit(MAX_NAMED)
+                        .map(this::describe)
+                        .toList())
                 .build();
     }
 

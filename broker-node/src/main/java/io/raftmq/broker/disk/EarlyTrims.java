@@ -1,9 +1,7 @@
 package io.raftmq.broker.disk;
 
-import java.util.Optional;
-import io.raftmq.meta.model.Topic;
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.EarlyTrim;
@@ -13,6 +11,7 @@ import io.raftmq.broker.runtime.Trimmable;
 import io.raftmq.client.wire.proto.TrimTarget;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.LogSpace;
@@ -20,6 +19,7 @@ import io.raftmq.store.raft.RaftStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -124,14 +124,17 @@ final class EarlyTrims {
     }
 
     private boolean mayForce(MetadataImage image, GroupId id) {
-        return image.topic(id.topicUid()).filter(topic -> mayForce(image, topic, settings.current().deletesUnconsumed())).isPresent();
-}
+        return image.topic(id.topicUid())
+                .filter(topic -> mayForce(image, topic, settings.current().deletesUnconsumed()))
+                .isPresent();
+    }
 
-/** A classic group's retries and dead letters are copies in topics of its own, which inherit the protection of what it reads. */
-private static boolean mayForce(MetadataImage image, Topic topic, boolean byDefault) {
-boolean sourcesAllow = Optional.ofNullable(TopicNames.groupOf(topic.name())).flatMap(image::group).stream()
-.flatMap(group -> group.subscriptions().keySet().stream()).flatMap(name -> image.topic(name).stream())
-.allMatch(source -> source.config().mayDeleteUnconsumed(byDefault));
-return topic.config().mayDeleteUnconsumed(byDefault && sourcesAllow);
-}
+    /** A classic group's retries and dead letters are copies in topics of its own, which inherit the protection of what it reads. */
+    private static boolean mayForce(MetadataImage image, Topic topic, boolean byDefault) {
+        boolean sourcesAllow = Optional.ofNullable(TopicNames.groupOf(topic.name())).flatMap(image::group).stream()
+                .flatMap(group -> group.subscriptions().keySet().stream())
+                .flatMap(name -> image.topic(name).stream())
+                .allMatch(source -> source.config().mayDeleteUnconsumed(byDefault));
+        return topic.config().mayDeleteUnconsumed(byDefault && sourcesAllow);
+    }
 }

@@ -81,7 +81,8 @@ public final class SpaceChecks {
                     "replicas-waiting",
                     report.getNodeId(),
                     "has replicas that are paused (" + disk.getPausedReplicas() + ") or wait to be copied back ("
-                            + disk.getAbsentReplicas() + "), and room for " + (disk.getRoomBytes() >> 20) + " MiB" + (disk.getWaitingCount() == 0 ? "" : ": " + some(disk.getWaitingList())),
+                            + disk.getAbsentReplicas() + "), and room for " + (disk.getRoomBytes() >> 20) + " MiB"
+                            + (disk.getWaitingCount() == 0 ? "" : ": " + some(disk.getWaitingList())),
                     "They continue by themselves when they fit. Until then stop no other node." + see(PAGE));
         }
     }

@@ -159,7 +159,9 @@ public final class Repair {
      * How many partitions lost their replica on a node with the directory that it had before, and will be copied there again: a
      * majority of their replicas is left.
      */
-    public static int unfilled(MetadataImage image, int node, Set<GroupId> except) { return (int) image.partitions().values().stream().filter(partition -> !except.contains(partition.id()))
+    public static int unfilled(MetadataImage image, int node, Set<GroupId> except) {
+        return (int) image.partitions().values().stream()
+                .filter(partition -> !except.contains(partition.id()))
                 .filter(partition -> partition.replicas().stream()
                                 .anyMatch(replica -> replica.node() == node && isLost(image, replica))
                         && partition.goal().stream().anyMatch(replica -> replica.node() == node))
@@ -178,19 +180,26 @@ public final class Repair {
     /** How many replicas a node has given up or lost that are not being copied back yet. */
     public static int absent(MetadataImage image, int node) {
         return (int) absentFrom(image, node).count();
-}
+    }
 
-/** Those of the {@link #absent} replicas that exceed the node's room. */
-public static Stream<ReplicaSize> tooLarge(MetadataImage image, NodeReports reports, int node) {
-CopyRoom room = new CopyRoom(image, reports);
-return absentFrom(image, node).map(partition -> ReplicaSize.newBuilder().setTopicUid(partition.id().topicUid()).setPartition(partition.id().partition()).setBytes(room.size(partition)).build())
-.filter(replica -> replica.getBytes() >= reports.space(node).roomBytes());
-}
+    /** Those of the {@link #absent} replicas that exceed the node's room. */
+    public static Stream<ReplicaSize> tooLarge(MetadataImage image, NodeReports reports, int node) {
+        CopyRoom room = new CopyRoom(image, reports);
+        return absentFrom(image, node)
+                .map(partition -> ReplicaSize.newBuilder()
+                        .setTopicUid(partition.id().topicUid())
+                        .setPartition(partition.id().partition())
+                        .setBytes(room.size(partition))
+                        .build())
+                .filter(replica -> replica.getBytes() >= reports.space(node).roomBytes());
+    }
 
-private static Stream<Partition> absentFrom(MetadataImage image, int node) {
-return image.partitions().values().stream().filter(partition -> (partition.rebuilding() == node && !partition.moving())
-|| partition.goal().stream().anyMatch(replica -> replica.node() == node && isLost(image, replica)));
-}
+    private static Stream<Partition> absentFrom(MetadataImage image, int node) {
+        return image.partitions().values().stream()
+                .filter(partition -> (partition.rebuilding() == node && !partition.moving())
+                        || partition.goal().stream()
+                                .anyMatch(replica -> replica.node() == node && isLost(image, replica)));
+    }
 
     private static void add(List<Move> moves, Partition partition, List<Replica> targets) {
         if (!targets.equals(partition.goal())) {

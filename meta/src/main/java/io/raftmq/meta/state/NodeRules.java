@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 final class NodeRules {
     private static final int MAX_TOO_LARGE = 10_000;
 
-private final int heartbeatMs;
+    private final int heartbeatMs;
     private final int supported;
 
     NodeRules(int heartbeatMs, int supported) {
@@ -104,8 +104,12 @@ private final int heartbeatMs;
                     .build());
         }
         NodeHeartbeatResponse.Builder answer = NodeHeartbeatResponse.newBuilder();
-if (request.getDisk().getLacksReplicas()) { Repair.tooLarge(image, memory.reports().at(now), node.id()).limit(MAX_TOO_LARGE).forEach(answer::addTooLarge); }
-return new Decision(records, committed -> answer.build());
+        if (request.getDisk().getLacksReplicas()) {
+            Repair.tooLarge(image, memory.reports().at(now), node.id())
+                    .limit(MAX_TOO_LARGE)
+                    .forEach(answer::addTooLarge);
+        }
+        return new Decision(records, committed -> answer.build());
     }
 
     private static int replicaLimit(int declared) {

@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
+import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceResponse;
 import io.raftmq.client.wire.proto.RebalanceRequest;
@@ -90,9 +90,11 @@ class DiskSpaceRulesTest {
         assertThat(moving()).hasSize(2);
         assertThat(moving()).hasSize(2);
         NodeHeartbeatRequest.Builder asking = heartbeat(3, 50, 0);
-asking.getDiskBuilder().setLacksReplicas(true);
-assertThat(((NodeHeartbeatResponse) world.ask(ApiKey.NODE_HEARTBEAT, asking.build())).getTooLargeList()).extracting(ReplicaSize::getBytes).containsExactly(100L);
-beat(3, 350, 0);
+        asking.getDiskBuilder().setLacksReplicas(true);
+        assertThat(((NodeHeartbeatResponse) world.ask(ApiKey.NODE_HEARTBEAT, asking.build())).getTooLargeList())
+                .extracting(ReplicaSize::getBytes)
+                .containsExactly(100L);
+        beat(3, 350, 0);
         assertThat(moving()).hasSize(3);
     }
 

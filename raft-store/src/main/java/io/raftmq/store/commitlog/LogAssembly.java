@@ -41,7 +41,9 @@ record LogAssembly(
         VoteFile votes,
         RecordReader reader,
         Relocation relocation,
-        Reclaimer reclaimer, ReclaimPressure pressure, LogCounters counters,
+        Reclaimer reclaimer,
+        ReclaimPressure pressure,
+        LogCounters counters,
         List<String> unreadableSegments) {
     private static final int BUFFER_BYTES = 4 << 20;
     /** Batch numbers continue well above what was ever written, cut batches included. */
@@ -92,7 +94,9 @@ record LogAssembly(
                 votes,
                 reader,
                 relocation,
-                reclaimer, pressure, counters,
+                reclaimer,
+                pressure,
+                counters,
                 found.unreadable());
     }
 
