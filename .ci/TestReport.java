@@ -83,6 +83,7 @@ public final class TestReport {
             Element test = (Element) tests.item(i);
             String type = module + " " + test.getAttribute("classname").replaceFirst("\\$.*", "");
             unreported.remove(type);
+            unreported.remove(module + " " + suite.getAttribute("name")); // ArchUnit's cases lack the package
             count(type + "#" + test.getAttribute("name"), test);
         }
     }
