@@ -122,6 +122,7 @@
               <classesDirectory>${client.sources}</classesDirectory>
               <excludes>
                 <exclude>io/raftmq/client/cli/**</exclude>
+                <exclude>io/raftmq/client/objectstore/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -152,6 +153,7 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>io/raftmq/client/cli/**</exclude>
+                    <exclude>io/raftmq/client/objectstore/**</exclude>
                     <exclude>**/*.proto</exclude>
                   </excludes>
                 </filter>

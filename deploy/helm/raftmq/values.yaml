@@ -116,6 +116,12 @@ metrics:
     enabled: false
     labels: {}
 
+# The nodes' service account, through which raftmq backup in a node's pod gets a cloud role.
+serviceAccount:
+  create: false
+  name: "" # empty: the StatefulSet's name if it is created, else the namespace's default
+  annotations: {}
+
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 9710

@@ -30,6 +30,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: node
 {{- end }}
 
+{{/* Empty for the namespace's default. The values of an earlier release, if reused, have no serviceAccount. */}}
+{{- define "raftmq.serviceAccount" -}}
+{{- with .Values.serviceAccount -}}
+{{- if .name }}{{ .name }}{{ else if .create }}{{ include "raftmq.name" $ }}{{ end -}}
+{{- end -}}
+{{- end }}
+
 {{- define "raftmq.keySecret" -}}
 {{ .Values.auth.existingSecret | default (printf "%s-cluster-key" (include "raftmq.name" .)) }}
 {{- end }}

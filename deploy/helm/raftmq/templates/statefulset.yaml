@@ -38,6 +38,9 @@ spec:
         {{- end }}
     spec:
       {{- include "raftmq.pod" . | nindent 6 }}
+      {{- with include "raftmq.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       # The drain time, and a minute to transfer leaderships and close the store.
       terminationGracePeriodSeconds: {{ add .Values.rocketmq.drainSeconds 60 }}
       {{- if ne .Values.spread.hosts "none" }}

@@ -30,9 +30,9 @@ import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.RaftMqCli;
 import io.raftmq.client.cli.backup.BackupRun;
-import io.raftmq.client.cli.backup.BackupStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.cli.backup.Backups;
-import io.raftmq.client.cli.backup.DirectoryStore;
+import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.cli.backup.RestorePlan;
 import io.raftmq.client.cli.backup.RestoreRun;
 import io.raftmq.client.cli.backup.Transfer;
@@ -304,7 +304,7 @@ class BackupTest {
         source.send("flaky", bytes("one"));
         BackupCalls calls = ((ClusterAdmin) source.admin()).backups();
         Transfer transfer = new Transfer(-1, line -> {});
-        BackupStore failing = failingAt(key -> key.contains("/state-"));
+        ObjectStore failing = failingAt(key -> key.contains("/state-"));
         assertThatThrownBy(() -> new BackupRun(calls, failing, transfer, line -> {}).run(false, false))
                 .hasMessage("the store failed");
         assertThat(failing.list("")).as("no manifest and no lock").isEmpty();
@@ -362,10 +362,10 @@ class BackupTest {
         calls.endQuietly(topic, request.setStep(BackupStep.BACKUP_END).build());
     }
 
-    private BackupStore failingAt(Predicate<String> fails) {
-        BackupStore real = new DirectoryStore(dir);
-        return (BackupStore) java.lang.reflect.Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (proxy, method, args) -> {
+    private ObjectStore failingAt(Predicate<String> fails) {
+        ObjectStore real = new DirectoryStore(dir);
+        return (ObjectStore) java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, args) -> {
                     if (args != null && fails.test((String) args[0])) {
                         throw new IOException("the store failed");
                     }

@@ -1,5 +1,8 @@
 package io.raftmq.chaos.scenario;
 
+import io.raftmq.client.objectstore.AccessKeys;
+import java.time.Instant;
+import io.raftmq.client.objectstore.S3Address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,8 +14,8 @@ import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.cli.backup.BackupStore;
-import io.raftmq.client.cli.backup.S3Store;
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.S3Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +63,9 @@ class BackupS3IT {
         try (cluster) {
             cluster.start();
             String at = "--bootstrap=" + cluster.bootstrap();
-            BackupStore store = new S3Store(STORE, endpoint, "us-east-1", () -> KEYS, Duration.ofSeconds(30));
-            awaitBucket(store);
+            ObjectStore store = new S3Store(S3Address.of(STORE, endpoint, "auto"), "us-east-1", () -> new AccessKeys(KEYS.get(0), KEYS.get(1), "", Instant.MAX), PATIENCE);
+            store.put("probe", new byte[] {1, 2, 3, 4}); // retried until SeaweedFS is up; creates the bucket
+assertThat(store.get("probe", 1, 2)).containsExactly(2, 3);
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
                     Producer producer =
                             client.producer(ProducerOptions.builder().build())) {
@@ -90,7 +94,7 @@ class BackupS3IT {
                         .contains("HTTP 403")
                         .doesNotContain("not-the-secret");
                 weed.destroyForcibly().waitFor();
-                Runbook.Result down = runbook.run("backup create s3:", at);
+                Runbook.Result down = runbook.run("backup create s3:", at, "--timeout=5s");
                 assertThat(down.exit()).isEqualTo(1);
                 assertThat(down.err()).contains("cannot write", STORE, "refused");
                 assertThat(producer.send(Message.of("orders-restored", new byte[1]))
@@ -102,22 +106,7 @@ class BackupS3IT {
         }
     }
 
-    /** SeaweedFS creates the bucket with an administrator's first write. */
-    private static void awaitBucket(BackupStore store) {
-        String[] last = {""};
-        Deadline.await(
-                PATIENCE,
-                () -> {
-                    try {
-                        store.put("probe", new byte[1 << 10]);
-                        return true;
-                    } catch (IOException e) {
-                        last[0] = e.getMessage();
-                        return false;
-                    }
-                },
-                () -> "SeaweedFS accepts writes: " + last[0]);
-    }
+    
 
     private Process startSeaweed(int base) throws IOException {
         Path data = Files.createDirectory(dir.resolve("weed"));

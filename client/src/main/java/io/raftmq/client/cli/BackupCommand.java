@@ -3,9 +3,9 @@ package io.raftmq.client.cli;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.backup.BackupRun;
-import io.raftmq.client.cli.backup.BackupStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.cli.backup.Backups;
-import io.raftmq.client.cli.backup.BadBackupException;
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.cli.backup.Prune;
 import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.support.Json;
@@ -53,7 +53,7 @@ final class BackupCommand {
             @Option(names = "--skip-users", description = "Leave out users and their password verifiers")
                     boolean skipUsers)
             throws IOException {
-        BackupStore to = store.open(root);
+        ObjectStore to = store.open(root);
         Transfer paced = transfer.start(root);
         try (RaftMqClient client = root.connect()) {
             BackupRun.Result result = new BackupRun(((ClusterAdmin) client.admin()).backups(), to, paced, root::warn)

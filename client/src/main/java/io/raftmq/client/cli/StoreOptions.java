@@ -1,8 +1,10 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.cli.backup.BackupStore;
-import io.raftmq.client.cli.backup.DirectoryStore;
-import io.raftmq.client.cli.backup.S3Store;
+import io.raftmq.client.objectstore.KeySettings;
+import io.raftmq.client.objectstore.S3Address;
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.S3Store;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,23 +42,38 @@ final class StoreOptions {
                     + " Default: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN")
     private @Nullable Path keysFile;
 
-    BackupStore open(RootCommand root) throws IOException {
+@Option(names = "--s3-addressing", paramLabel = "STYLE", description = "Where the bucket's name goes: path, virtual (in the host name), or auto." + " Default: auto, which is virtual for Amazon S3, OSS, COS and OBS")
+private String addressing = "auto";
+
+@Option(names = "--s3-credentials", paramLabel = "SOURCE", description = "env, file, web-identity, container, instance or command." + " Default: file or command if its option is given, else env")
+private @Nullable String credentials;
+
+@Option(names = "--s3-credentials-command", paramLabel = "COMMAND", description = "Shell command that prints the keys as JSON")
+private @Nullable String command;
+
+@Option(names = "--s3-credentials-endpoint", paramLabel = "URL", description = "The server that web-identity, container or instance asks. Default: the platform's")
+private @Nullable String credentialsEndpoint;
+
+    ObjectStore open(RootCommand root) throws IOException {
         if (location.startsWith("s3://")) {
             if (endpoint == null || endpoint.isEmpty()) {
                 throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL");
             }
-            keys();
-            return new S3Store(location, endpoint, region, this::keys, root.timeout());
+            S3Address address = S3Address.of(location, endpoint, addressing);
+KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
+return new S3Store(address, region, keys.open(System.getenv(), region, root.timeout()), root.timeout());
         } else if (location.isBlank() || location.contains("://")) {
             throw new IllegalArgumentException(
                     "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
         }
-        return new DirectoryStore(Path.of(location));
+        if (credentials != null || command != null || credentialsEndpoint != null || !addressing.equals("auto")) {
+throw new IllegalArgumentException("the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'"); }
+return new DirectoryStore(Path.of(location));
     }
 
     /** For commands that only read or delete: a mistyped directory must not pass for an empty store. */
-    BackupStore openExisting(RootCommand root) throws IOException {
-        BackupStore store = open(root);
+    ObjectStore openExisting(RootCommand root) throws IOException {
+        ObjectStore store = open(root);
         if (store instanceof DirectoryStore && !Files.isDirectory(Path.of(location))) {
             throw new IOException("there is no backup in " + store
                     + ": it is not a directory; check the path, and that it is mounted");
@@ -64,18 +81,5 @@ final class StoreOptions {
         return store;
     }
 
-    private List<String> keys() throws IOException {
-        Stream<String> lines = keysFile == null
-                ? Stream.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
-                        .map(name -> Objects.requireNonNullElse(System.getenv(name), ""))
-                : TextFiles.decode(TextFiles.bytes(keysFile, 16 << 10)).lines();
-        List<String> keys =
-                lines.map(String::strip).takeWhile(line -> !line.isEmpty()).toList();
-        if (keys.size() < 2 || keys.size() > 3) {
-            throw new IllegalArgumentException(
-                    "S3 needs an access key id and a secret key: put them on two lines of --s3-keys-file,"
-                            + " or in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-        }
-        return keys;
-    }
+    
 }

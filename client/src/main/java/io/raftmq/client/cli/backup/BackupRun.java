@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
@@ -26,11 +28,11 @@ public final class BackupRun {
     public record Result(BackupManifest manifest, long writtenBytes) {}
 
     private final BackupCalls cluster;
-    private final BackupStore store;
+    private final ObjectStore store;
     private final Transfer transfer;
     private final Consumer<String> warn;
 
-    public BackupRun(BackupCalls cluster, BackupStore store, Transfer transfer, Consumer<String> warn) {
+    public BackupRun(BackupCalls cluster, ObjectStore store, Transfer transfer, Consumer<String> warn) {
         this.cluster = cluster;
         this.store = store;
         this.transfer = transfer;

@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
@@ -11,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The backups in one store: reads them, and checks everything that it returns. */
 public final class Backups {
-    private final BackupStore store;
+    private final ObjectStore store;
 
-    public Backups(BackupStore store) {
+    public Backups(ObjectStore store) {
         this.store = store;
     }
 

@@ -1,5 +1,8 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.Sha256;
+import io.raftmq.client.objectstore.BadBackupException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
@@ -60,7 +63,7 @@ final class ManifestFormat {
         }
         int version = length < HEADER_BYTES ? 0 : ByteBuffer.wrap(content).getInt(MAGIC.length);
         if (version > VERSION) {
-            throw new BadBackupException(name, newer(version, VERSION));
+            throw BadBackupException.newer(name, version, VERSION);
         }
         if (version < 1
                 || !Arrays.equals(Sha256.of(content, length), 0, Sha256.BYTES, content, length, content.length)) {
@@ -79,9 +82,7 @@ final class ManifestFormat {
         }
     }
 
-    static String newer(int version, int supported) {
-        return "has format version " + version + ", and this tool reads up to " + supported + ": use a newer RaftMQ";
-    }
+    
 
     private static boolean isWhole(BackupPartition partition) {
         BackupPoint point = partition.getPoint();

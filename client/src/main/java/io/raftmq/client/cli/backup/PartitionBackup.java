@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectStore;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.wire.BackupEntry;
@@ -29,13 +31,13 @@ final class PartitionBackup {
     private static final int ATTEMPTS = 10;
 
     private final BackupCalls cluster;
-    private final BackupStore store;
+    private final ObjectStore store;
     private final StoreLock lock;
     private final Transfer transfer;
     private final String clusterId;
     private long writtenBytes;
 
-    PartitionBackup(BackupCalls cluster, BackupStore store, StoreLock lock, Transfer transfer, String clusterId) {
+    PartitionBackup(BackupCalls cluster, ObjectStore store, StoreLock lock, Transfer transfer, String clusterId) {
         this.cluster = cluster;
         this.store = store;
         this.lock = lock;

@@ -1,5 +1,8 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
@@ -13,11 +16,11 @@ public final class Prune {
     /** @param chunks how many become unused, those of failed backups included */
     public record Plan(List<String> backups, List<String> kept, int chunks, long bytes) {}
 
-    private final BackupStore store;
+    private final ObjectStore store;
     private final Backups backups;
     private final Clock clock;
 
-    public Prune(BackupStore store, Clock clock) {
+    public Prune(ObjectStore store, Clock clock) {
         this.store = store;
         this.backups = new Backups(store);
         this.clock = clock;

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ObjectStore;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,19 +23,19 @@ final class StoreLock implements AutoCloseable {
     private static final Duration RENEW = Duration.ofMinutes(1);
     private static final Duration STALE = Duration.ofMinutes(15);
 
-    private final BackupStore store;
+    private final ObjectStore store;
     private final String kind;
     private final Clock clock;
     private String key = "";
     private long writtenMs;
 
-    private StoreLock(BackupStore store, String kind, Clock clock) {
+    private StoreLock(ObjectStore store, String kind, Clock clock) {
         this.store = store;
         this.kind = kind;
         this.clock = clock;
     }
 
-    static StoreLock acquire(BackupStore store, String kind, Clock clock) throws IOException {
+    static StoreLock acquire(ObjectStore store, String kind, Clock clock) throws IOException {
         StoreLock lock = new StoreLock(store, kind, clock);
         lock.write();
         try {

@@ -1,5 +1,9 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.objectstore.DirectoryStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,7 +51,7 @@ class BackupFormatTest {
     @TempDir
     Path dir;
 
-    private BackupStore store;
+    private ObjectStore store;
     private Backups backups;
 
     @BeforeEach

@@ -1,4 +1,4 @@
-package io.raftmq.client.cli.backup;
+package io.raftmq.client.objectstore;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.BackupEntry;
@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The chunks of one partition: a header, then part of a snapshot stream, or log entries and their offsets. See backup-format.md. */
-final class ChunkFormat {
-    static final String PREFIX = "chunks/";
-    static final int TARGET_BYTES = 16 << 20;
-    static final int MAX_BYTES = 32 << 20;
+public final class ChunkFormat {
+    public static final String PREFIX = "chunks/";
+    public static final int TARGET_BYTES = 16 << 20;
+    public static final int MAX_BYTES = 32 << 20;
 
     /** Also matches what an interrupted write to a directory leaves. */
-    static final Pattern KEY = Pattern.compile("chunks/\\d+-\\d+/(log|state)-[0-9a-f-]+(\\.tmp)?");
+    public static final Pattern KEY = Pattern.compile("chunks/\\d+-\\d+/(log|state)-[0-9a-f-]+(\\.tmp)?");
 
     private static final byte[] MAGIC = "RMQCHK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
@@ -30,12 +30,12 @@ final class ChunkFormat {
     private static final int HEADER_BYTES = 56;
 
     /** A chunk's bytes, and its entry in the manifest. */
-    record Encoded(BackupChunk chunk, ByteBuffer content) {}
+    public record Encoded(BackupChunk chunk, ByteBuffer content) {}
 
     private final ByteBuffer owner;
     private final String prefix;
 
-    ChunkFormat(String clusterId, BackupPoint point) {
+    public ChunkFormat(String clusterId, BackupPoint point) {
         owner = ByteBuffer.allocate(OWNER_BYTES)
                 .put(Sha256.shortOf(clusterId))
                 .putLong(point.getTopicUid())
@@ -44,11 +44,11 @@ final class ChunkFormat {
         prefix = PREFIX + point.getTopicUid() + "-" + point.getPartition() + "/";
     }
 
-    String prefix() {
+    public String prefix() {
         return prefix;
     }
 
-    String key(BackupChunk chunk) {
+    public String key(BackupChunk chunk) {
         String hash = HexFormat.of().formatHex(chunk.getSha256().toByteArray(), 0, 16);
         return prefix
                 + (chunk.getFirstIndex() == 0
@@ -57,14 +57,14 @@ final class ChunkFormat {
                 + hash;
     }
 
-    Encoded state(ByteString piece) {
+    public Encoded state(ByteString piece) {
         ByteBuffer out = header(STATE, 0, 0, piece.size());
         piece.copyTo(out);
         return encoded(out, BackupChunk.newBuilder());
     }
 
     /** @param entries consecutive, at least one */
-    Encoded log(List<BackupEntry> entries) {
+    public Encoded log(List<BackupEntry> entries) {
         BackupEntry last = entries.get(entries.size() - 1);
         int bytes = entries.stream().mapToInt(ChunkFormat::size).sum();
         ByteBuffer out = header(LOG, entries.get(0).index(), entries.size(), bytes);
@@ -82,7 +82,7 @@ final class ChunkFormat {
     }
 
     /** What an entry adds to a chunk. */
-    static int size(BackupEntry entry) {
+    public static int size(BackupEntry entry) {
         return BackupEntry.HEADER_BYTES + entry.payload().remaining() + Integer.BYTES;
     }
 
@@ -92,15 +92,14 @@ final class ChunkFormat {
      * @param content null if the store does not have it
      * @param fromIndex entries before this one are left out
      */
-    ByteBuffer body(BackupChunk chunk, byte @Nullable [] content, long fromIndex) throws BadBackupException {
+    public ByteBuffer body(BackupChunk chunk, byte @Nullable [] content, long fromIndex) throws BadBackupException {
         if (content == null) {
             throw bad(chunk, "is missing");
         }
         ByteBuffer in = ByteBuffer.wrap(content);
         if (content.length >= HEADER_BYTES && in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
             if (in.getInt(MAGIC.length) > VERSION) {
-                throw new BadBackupException(
-                        "chunk " + key(chunk), ManifestFormat.newer(in.getInt(MAGIC.length), VERSION));
+                throw BadBackupException.newer("chunk " + key(chunk), in.getInt(MAGIC.length), VERSION);
             } else if (!in.slice(OWNER_AT, OWNER_BYTES).equals(owner)) {
                 throw bad(chunk, "belongs to another cluster or partition");
             }

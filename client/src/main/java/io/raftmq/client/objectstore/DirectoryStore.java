@@ -1,8 +1,9 @@
-package io.raftmq.client.cli.backup;
+package io.raftmq.client.objectstore;
 
+import java.nio.file.FileStore;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitOption;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A store in a local or mounted directory. Only the owner can read its files, since they hold messages and password verifiers. */
-public final class DirectoryStore implements BackupStore {
+public final class DirectoryStore implements ObjectStore {
     private static final int WRITE_BYTES = 1 << 20;
 
     private final Path root;
@@ -30,7 +31,14 @@ public final class DirectoryStore implements BackupStore {
         this.root = root.toAbsolutePath().normalize();
     }
 
-    @Override
+    /** The file system that holds the chunks, or will hold them. */
+public FileStore fileSystem() throws IOException {
+Path existing = root.resolve(ChunkFormat.PREFIX);
+while (!Files.exists(existing)) { existing = Objects.requireNonNull(existing.getParent()); }
+return Files.getFileStore(existing.toRealPath());
+}
+
+@Override
     public void put(String key, byte[] content) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
@@ -55,9 +63,8 @@ public final class DirectoryStore implements BackupStore {
     }
 
     @Override
-    public byte @Nullable [] get(String key, int limit) throws IOException {
-        try (InputStream in = Files.newInputStream(root.resolve(key))) {
-            return in.readNBytes(limit);
+    public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
+try (FileChannel in = FileChannel.open(root.resolve(key))) { return Channels.newInputStream(in.position(offset)).readNBytes(limit);
         } catch (NoSuchFileException e) {
             return null;
         }
@@ -90,7 +97,7 @@ public final class DirectoryStore implements BackupStore {
     public void delete(String key) throws IOException {
         Path file = root.resolve(key);
         // A deleted manifest must not return after a power cut, when its chunks are gone.
-        if (Files.deleteIfExists(file) && key.startsWith(ManifestFormat.PREFIX)) {
+        if (Files.deleteIfExists(file) && !key.startsWith(ChunkFormat.PREFIX)) {
             fsync(Objects.requireNonNull(file.getParent()));
         }
     }

@@ -1,16 +1,16 @@
-package io.raftmq.client.cli.backup;
+package io.raftmq.client.objectstore;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-final class Sha256 {
-    static final int BYTES = 32;
+public final class Sha256 {
+    public static final int BYTES = 32;
 
     private Sha256() {}
 
-    static byte[] of(byte[] bytes, int length) {
+    public static byte[] of(byte[] bytes, int length) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(bytes, 0, length);
@@ -21,7 +21,7 @@ final class Sha256 {
     }
 
     /** The first 16 bytes of a text's hash. */
-    static byte[] shortOf(String text) {
+    public static byte[] shortOf(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return Arrays.copyOf(of(bytes, bytes.length), 16);
     }

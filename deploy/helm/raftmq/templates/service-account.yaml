@@ -1,0 +1,15 @@
+{{- $account := .Values.serviceAccount | default dict }}
+{{- if $account.create }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "raftmq.serviceAccount" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "raftmq.labels" . | nindent 4 }}
+  {{- with $account.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+automountServiceAccountToken: false
+{{- else if $account.annotations }}
+{{- fail "serviceAccount.annotations needs serviceAccount.create=true" }}
+{{- end }}
