@@ -365,8 +365,7 @@ final class NodeAssembly {
                 closing.add(new BackupHandlers(
                         hosting.services(),
                         store,
-                        storage.self(),
-                        hosting.view().disk())),
+                        storage.self(), hosting.view().disk(), hosting.view().host())),
                 Map.of(
                         ApiKey.FORWARD,
                         new ForwardHandler(dispatcher, access),

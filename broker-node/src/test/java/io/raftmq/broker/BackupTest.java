@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -212,7 +213,7 @@ class BackupTest {
             assertThat(target.admin().listUsers()).isEmpty();
             Files.write(chunk, good);
 
-            assertThat(target.run("restore " + store + " --yes").ok()).contains("signing secret");
+            assertThat(target.run("restore " + store + " --yes").ok()).contains("signing secret", "1 dead letter, 1 open transaction", "expiring: 0 messages");
             Admin restored = target.admin();
             assertThat(restored.describeTopic("orders").orElseThrow().settings())
                     .isEqualTo(admin.describeTopic("orders").orElseThrow().settings());
@@ -235,7 +236,9 @@ class BackupTest {
                     .hasSize(1);
             assertThat(restored.timers(new TopicPartition("orders", 0), null, 10))
                     .hasSize(1);
-            restored.resolveTransaction(
+            Instant expiry = admin.openTransactions("orders", "shop", 1).get(0).expires();
+Nodes.await("a later timeout", () -> restored.openTransactions("orders", "shop", 1).get(0).expires().isAfter(expiry));
+restored.resolveTransaction(
                     restored.openTransactions("orders", "shop", 10).get(0).id(), TransactionDecision.COMMIT);
             try (SimpleConsumer consumer = shared(target)) {
                 MessageView next = receive(consumer);
@@ -313,7 +316,7 @@ class BackupTest {
         Backups backups = new Backups(failing);
         for (String name : List.of("abandoned", "continued")) {
             RestorePlan plan = RestorePlan.of(
-                    backups.manifest(null), calls, new RestorePlan.Options("flaky", name, null, null, false));
+                    new Backups(new DirectoryStore(dir)), backups.manifest(null), calls, new RestorePlan.Options("flaky", List.of(), name, null, null, false, false, false));
             assertThatThrownBy(new RestoreRun(calls, backups, plan, transfer)::run)
                     .hasMessage("the store failed");
         }

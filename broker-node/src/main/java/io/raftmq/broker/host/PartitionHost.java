@@ -163,7 +163,12 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
     }
 
-    /** Replicas that are out of action, corrupt or failed, and why. */
+    /** Stops a replica that the metadata shows as being restored, which also keeps it from starting again. */
+public CompletableFuture<Void> stopForRestore(GroupId id, boolean givenUp) {
+return CompletableFuture.runAsync(() -> { stop(id); notStarted.add(id); if (givenUp) { quarantine.end(id); } }, thread);
+}
+
+/** Replicas that are out of action, corrupt or failed, and why. */
     public Map<GroupId, String> quarantined() {
         return quarantine.reasons();
     }
@@ -185,7 +190,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 .filter(partition -> !limit.waiting().contains(partition.id()))
                 .filter(partition -> image.get()
                         .topic(partition.id().topicUid())
-                        .filter(Topic::restoring)
+                        .filter(topic -> topic.isRestoring(partition.id().partition()))
                         .isEmpty())
                 .allMatch(partition -> partitions.get(partition.id()) != null || quarantine.holds(partition.id()));
     }
@@ -332,7 +337,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 && !quarantine.holds(id)
                 && now.topic(id.topicUid())
                         .filter(topic ->
-                                !topic.restoring() && !runsAs(id, topic.config().syncBeforeAck()))
+                                !topic.isRestoring(id.partition()) && !runsAs(id, topic.config().syncBeforeAck()))
                         .isPresent();
     }
 

@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.format.RestoreRecord;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import java.nio.ByteBuffer;
@@ -24,11 +27,18 @@ public final class PartitionJumps {
         return entry.build();
     }
 
-    /** As {@link #entry}, for a partition that was restored under a new topic uid. */
-    public static ByteBuffer entryAfterRestore() {
+    /**
+ * As {@link #entry}, for a restored partition.
+ *
+ * @param pausedMs the time of the backup; 0 if deadlines do not pause
+ * @param rewind where classic groups resume at the latest; null if they stay
+ */
+public static ByteBuffer entryAfterRestore(long pausedMs, @Nullable Map<String, Long> rewind) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         entry.add(new PartitionRecord.ForgetAllProducers());
+if (pausedMs > 0) { entry.add(new RestoreRecord.PauseDeadlines(pausedMs)); }
+if (rewind != null) { entry.add(new RestoreRecord.RewindClassic(rewind)); }
         return entry.build();
     }
 }

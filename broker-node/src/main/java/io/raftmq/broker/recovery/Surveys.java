@@ -123,7 +123,7 @@ final class Surveys {
                     .setTopic(
                             image.topic(partition.id().topicUid()).orElseThrow().name())
                     .setRestoring(
-                            image.topic(partition.id().topicUid()).orElseThrow().restoring())
+                            image.topic(partition.id().topicUid()).orElseThrow().isOnlyInBackup(partition.id().partition()))
                     .setTerm(partition.term())
                     .setOffline(partition.isOffline());
             partition.goal().forEach(replica -> placement.addNodes(replica.node()));

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition;
 
+import java.util.Map;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.CheckedBatch;
@@ -90,8 +91,7 @@ final class RandomPartitionLog {
         commit(Integer.MAX_VALUE);
         p.machine.stopLeading();
         p.term += PartitionJumps.TERMS;
-        append(PartitionJumps.entryAfterRestore());
-        p.leaderChange();
+        append(PartitionJumps.entryAfterRestore(p.now, Map.of())); p.leaderChange(); p.leader.decideOverdue(p.now); commit(Integer.MAX_VALUE);
     }
 
     /** Waiting retries spill once a group has half of {@code maxRuns} in memory. */

@@ -1,5 +1,18 @@
 package io.raftmq.client.admin;
 
+import io.raftmq.client.wire.proto.RestoreSurveyRequest;
+import io.raftmq.client.wire.proto.DescribeConfigRequest;
+import java.util.Objects;
+import io.raftmq.client.wire.proto.RestorePrepareResponse;
+import io.raftmq.client.wire.proto.RestoreSurvey;
+import io.raftmq.client.wire.proto.DescribeConfigResponse;
+import io.raftmq.client.doctor.NodeFacts;
+import java.util.function.Supplier;
+import io.raftmq.client.wire.proto.DeleteTopicResponse;
+import java.util.Optional;
+import io.raftmq.client.wire.proto.DeleteTopicRequest;
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.RestorePartition;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.raftmq.client.FailureCode;
@@ -39,10 +52,10 @@ public final class BackupCalls {
     private static final long RETRY_MS = 200;
 
     private final ClusterCalls cluster;
-    private final LeaderCalls leaders;
+    private final LeaderCalls leaders; private final Supplier<ClusterSurvey> surveys;
     private final Duration patience;
 
-    BackupCalls(ClusterCalls cluster, LeaderCalls leaders, Duration patience) {
+    BackupCalls(ClusterCalls cluster, LeaderCalls leaders, Supplier<ClusterSurvey> surveys, Duration patience) { this.surveys = surveys;
         this.cluster = cluster;
         this.leaders = leaders;
         this.patience = patience;
@@ -98,15 +111,32 @@ public final class BackupCalls {
     }
 
     /** Sends the request to these nodes in parallel, and returns their responses in the same order. */
-    public List<RestoreReplicaResponse> write(List<NodeInfo> nodes, RestoreReplicaRequest request) {
-        long deadline = System.nanoTime() + patience.toNanos();
-        List<CompletableFuture<RestoreReplicaResponse>> responses =
-                nodes.stream().map(node -> write(node, request, deadline)).toList();
-        return responses.stream().map(Blocking::await).toList();
-    }
+    public List<RestoreReplicaResponse> write(List<NodeInfo> nodes, RestoreReplicaRequest request) { return callNodes(nodes, ApiKey.RESTORE_REPLICA, request, RestoreReplicaResponse.parser()); }
 
-    public void awaitLeaders(TopicInfo topic) {
-        for (int partition = 0; partition < topic.getPartitionsCount(); partition++) {
+/** As {@link #write}. */
+public List<RestorePrepareResponse> prepare(List<NodeInfo> nodes, RestorePartition request) { return callNodes(nodes, ApiKey.RESTORE_PREPARE, request, RestorePrepareResponse.parser()); }
+
+/** Empty if the node is of 0.2.0. */
+public Optional<RestoreSurvey> survey(RestoreSurveyRequest request) {
+try { return Optional.of(call(ApiKey.RESTORE_SURVEY, request, RestoreSurvey.parser()));
+} catch (RaftMqException e) { if (e.code() == FailureCode.UNKNOWN_API) { return Optional.empty(); } throw e; }
+}
+
+public void delete(TopicInfo topic) { call(ApiKey.DELETE_TOPIC, DeleteTopicRequest.newBuilder().setName(topic.getName()).setUid(topic.getUid()).build(), DeleteTopicResponse.parser()); }
+
+/** Of the nodes that respond. */
+public List<NodeReport> reports() { return surveys.get().facts().values().stream().map(NodeFacts::report).filter(Objects::nonNull).toList(); }
+
+public int trimPercent(int nodeId) {
+List<NodeInfo> node = nodes().stream().filter(each -> each.getId() == nodeId).toList();
+DescribeConfigRequest request = DescribeConfigRequest.newBuilder().setNodeId(nodeId).build();
+return callNodes(node, ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser()).stream().flatMap(config -> config.getEntriesList().stream())
+.filter(entry -> entry.getKey().equals("disk.trim.percent")).mapToInt(entry -> Integer.parseInt(entry.getValue())).min().orElse(100);
+}
+
+public Duration timeout() { return patience; }
+
+public void awaitLeader(TopicInfo topic, int partition) {
             DescribePartitionRequest request = DescribePartitionRequest.newBuilder()
                     .setTopicUid(topic.getUid())
                     .setPartition(partition)
@@ -120,25 +150,25 @@ public final class BackupCalls {
                     DescribePartitionResponse.parser(),
                     Duration.ZERO,
                     patience,
-                    () -> true)));
-        }
-    }
+                    () -> true))); }
 
-    private CompletableFuture<RestoreReplicaResponse> write(
-            NodeInfo node, RestoreReplicaRequest request, long deadline) {
+    private <T> List<T> callNodes(List<NodeInfo> nodes, ApiKey api, MessageLite request, Parser<T> parser) {
+long deadline = System.nanoTime() + patience.toNanos();
+List<CompletableFuture<T>> responses = nodes.stream().map(node -> callNode(node, api, request, parser, deadline)).toList();
+return responses.stream().map(Blocking::await).toList();
+}
+
+private <T> CompletableFuture<T> callNode(NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser, long deadline) {
         Endpoint address = new Endpoint(node.getHost(), node.getPort());
         return cluster.callNode(
                         node.getId(),
-                        address,
-                        ApiKey.RESTORE_REPLICA,
-                        request,
-                        RestoreReplicaResponse.parser(),
+                        address, api, request, parser,
                         patience)
                 .exceptionallyComposeAsync(
                         thrown -> RequestException.of(thrown).retry() == ErrorCode.Retry.NEVER
                                         || System.nanoTime() - deadline > 0
                                 ? CompletableFuture.failedFuture(RequestException.of(thrown))
-                                : write(node, request, deadline),
+                                : callNode(node, api, request, parser, deadline),
                         CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS));
     }
 

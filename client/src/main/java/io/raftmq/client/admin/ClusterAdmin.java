@@ -100,7 +100,7 @@ public final class ClusterAdmin implements Admin {
         this.audits = topicUid -> new AuditCalls(leaders, patience, topicUid);
         this.users = new UserCalls(metadata);
         this.usage = new UsageCalls(metadata, leaders, patience);
-        this.backups = new BackupCalls(cluster, leaders, patience);
+        this.backups = new BackupCalls(cluster, leaders, surveys, patience);
     }
 
     /** For the command line; not part of the public API. */

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.cli.backup.Gap;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.backup.BackupRun;
@@ -45,7 +46,7 @@ final class BackupCommand {
         this.root = root;
     }
 
-    @Command(description = "Takes a backup. Copies only the messages that the newest backup in the store lacks.")
+    @Command(description = "Takes a backup. Copies only the messages that the store lacks." + " Exits with an error status if a partition could not be saved.")
     int create(
             @Mixin StoreOptions store,
             @Mixin TransferOptions transfer,
@@ -63,9 +64,7 @@ final class BackupCommand {
             root.print(Shown.of(
                     "created " + summary(result.manifest()) + ", of which " + Transfer.size(result.writtenBytes())
                             + " are new",
-                    json));
-        }
-        return ExitCodes.OK;
+                    json)); requireComplete(result.manifest()); } return ExitCodes.OK;
     }
 
     @Command(
@@ -73,7 +72,7 @@ final class BackupCommand {
                     "Lists the backups, oldest first. Needs no cluster. Exits with an error status if a manifest is damaged.")
     int list(@Mixin StoreOptions store) throws IOException {
         Backups backups = new Backups(store.openExisting(root));
-        Table table = new Table("ID", "FINISHED", "CLUSTER", "TOPICS", "SIZE");
+        Table table = new Table("ID", "FINISHED", "CLUSTER", "TOPICS", "SIZE", "STATUS");
         List<Object> rows = new ArrayList<>();
         int exit = ExitCodes.OK;
         for (String id : backups.ids()) {
@@ -84,7 +83,7 @@ final class BackupCommand {
                         Instant.ofEpochMilli(manifest.getFinishedMs()),
                         manifest.getCluster().getId(),
                         manifest.getTopicsCount(),
-                        Transfer.size(Backups.bytes(manifest.getPartitionsList())));
+                        Transfer.size(Backups.bytes(manifest.getPartitionsList())), manifest.getGapsCount() == 0 ? "complete" : "incomplete");
                 rows.add(json(manifest));
             } catch (BadBackupException e) {
                 root.warn(String.valueOf(e.getMessage()));
@@ -95,7 +94,7 @@ final class BackupCommand {
         return exit;
     }
 
-    @Command(description = "Reads and checks every chunk of a backup. Needs no cluster.")
+    @Command(description = "Reads and checks every chunk of a backup. Needs no cluster. Fails for an incomplete backup.")
     int verify(
             @Mixin StoreOptions store,
             @Mixin TransferOptions transfer,
@@ -105,7 +104,7 @@ final class BackupCommand {
         Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
         backups.verify(manifest, manifest.getPartitionsList(), transfer.start(root));
-        root.print(Shown.of("verified " + summary(manifest), json(manifest)));
+        root.print(Shown.of("verified " + summary(manifest), json(manifest))); requireComplete(manifest);
         return ExitCodes.OK;
     }
 
@@ -114,7 +113,7 @@ final class BackupCommand {
                     "Deletes all but the newest backups, and the chunks that these do not need. Needs no cluster.")
     int prune(
             @Mixin StoreOptions store,
-            @Option(names = "--keep", paramLabel = "N", required = true, description = "How many backups to keep")
+            @Option(names = "--keep", paramLabel = "N", required = true, description = "How many backups to keep. The newest complete one is always kept")
                     int keep,
             @Mixin PlanConfirmation confirmation)
             throws IOException {
@@ -129,7 +128,11 @@ final class BackupCommand {
         return ExitCodes.OK;
     }
 
-    private static Shown shown(Prune.Plan plan, boolean done) {
+    private static void requireComplete(BackupManifest manifest) throws IOException {
+if (manifest.getGapsCount() > 0) { throw new IOException(Gap.summary(manifest, Gap.in(manifest)) + ". All other partitions are saved"); }
+}
+
+private static Shown shown(Prune.Plan plan, boolean done) {
         String text =
                 (done ? "deleted " : "to delete: ") + Counts.of(plan.backups().size(), "backup") + " and "
                         + Counts.of(plan.chunks(), "chunk") + " of " + Transfer.size(plan.bytes()) + "; "
@@ -152,7 +155,7 @@ final class BackupCommand {
     }
 
     private static String summary(BackupManifest manifest) {
-        return "backup " + manifest.getId() + ": " + Counts.of(manifest.getTopicsCount(), "topic") + ", "
+        return (manifest.getGapsCount() == 0 ? "backup " : "incomplete backup ") + manifest.getId() + ": " + Counts.of(manifest.getTopicsCount(), "topic") + ", "
                 + Transfer.size(Backups.bytes(manifest.getPartitionsList()));
     }
 
@@ -166,7 +169,9 @@ final class BackupCommand {
                         manifest.getTopicsList().stream()
                                 .map(BackupTopic::getName)
                                 .toList(),
-                "users", manifest.getUsersCount(),
+                "users", manifest.getUsersCount(), "complete", manifest.getGapsCount() == 0, "gaps", Gap.in(manifest).stream().map(BackupCommand::json).toList(),
                 "bytes", Backups.bytes(manifest.getPartitionsList()));
     }
+
+private static Map<String, @Nullable Object> json(Gap gap) { return Json.map("topic", gap.topic(), "partition", gap.partition(), "reason", gap.reason(), "olderCopy", gap.olderCopy()); }
 }

@@ -30,14 +30,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         description = {
-            "Restores a backup to a new cluster, or one topic to its own cluster.",
+            "Restores a backup to a new cluster, or a topic or its lost partitions to their own cluster.",
             "Prints a plan and verifies the backup before it changes anything. Run it again to continue after a failure."
         },
         footer = {
             "",
             "Examples:",
             "  raftmq restore /backups/raftmq",
-            "  raftmq restore /backups/raftmq --topic orders --as orders-restored"
+            "  raftmq restore /backups/raftmq --topic orders --as orders-restored",
+"  raftmq restore /backups/raftmq --topic orders --partition 2"
         })
 final class RestoreCommand implements Callable<Integer> {
     private final RootCommand root;
@@ -75,115 +76,38 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--skip-users", description = "Do not restore users")
     private boolean skipUsers;
 
+@Option(names = "--partition", paramLabel = "N", split = ",", description = "With --topic: only these partitions. Without --as they return to the topic, and must be offline or empty")
+private List<Integer> partitions = new ArrayList<>();
+
+@Option(names = "--erase-unusable", description = "With --partition: erase copies that are corrupt, or that a recovery set aside")
+private boolean eraseUnusable;
+
+@Option(names = "--allow-incomplete", description = "Accept a backup that lacks partitions, or has only older copies of them")
+private boolean allowIncomplete;
+
     RestoreCommand(RootCommand root) {
         this.root = root;
     }
 
     @Override
     public Integer call() throws IOException {
-        if (as != null && topic == null) {
-            throw new IllegalArgumentException("--as needs --topic");
-        }
+        RestorePlan.Options options = new RestorePlan.Options(topic, partitions, as, replicas, retention, skipUsers, allowIncomplete, eraseUnusable);
         Transfer paced = transfer.start(root);
         Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
         try (RaftMqClient client = root.connect()) {
             BackupCalls cluster = ((ClusterAdmin) client.admin()).backups();
-            RestorePlan plan = RestorePlan.of(
-                    manifest, cluster, new RestorePlan.Options(topic, as, replicas, retention, skipUsers));
-            confirmation.require(root, shown(plan));
+            RestorePlan plan = RestorePlan.of(backups, manifest, cluster, options);
+            confirmation.require(root, RestorePlanText.of(plan));
             backups.verify(manifest, plan.partitions(), paced);
             new RestoreRun(cluster, backups, plan, paced).run();
             List<String> names =
                     plan.topics().stream().map(each -> each.create().getName()).toList();
             root.print(Shown.of(
-                    "restored " + Counts.of(names.size(), "topic") + " from backup " + manifest.getId(),
+                    "restored " + (plan.inPlace() ? Counts.of(options.partitions().size(), "partition") + " of topic " + topic : Counts.of(names.size(), "topic")) + " from backup " + manifest.getId(),
                     Json.map("done", true, "id", manifest.getId(), "topics", names)));
         }
         return ExitCodes.OK;
     }
 
-    private static Shown shown(RestorePlan plan) {
-        BackupManifest manifest = plan.manifest();
-        Table table = new Table("TOPIC", "AS", "PARTITIONS", "REPLICAS", "RETENTION", "SIZE");
-        List<Object> topics = new ArrayList<>();
-        for (RestorePlan.Target each : plan.topics()) {
-            CreateTopicRequest create = each.create();
-            int copies = create.getSettings().getReplicationFactor();
-            Duration kept = Duration.ofMillis(create.getSettings().getRetentionMs());
-            long bytes = Backups.bytes(each.partitions());
-            table.row(
-                    each.source().getName(),
-                    create.getName(),
-                    create.getPartitions(),
-                    copies,
-                    Units.text(kept),
-                    Transfer.size(bytes));
-            topics.add(Json.map(
-                    "topic",
-                    each.source().getName(),
-                    "as",
-                    create.getName(),
-                    "partitions",
-                    create.getPartitions(),
-                    "replicas",
-                    copies,
-                    "retention",
-                    Units.jsonText(kept),
-                    "bytes",
-                    bytes));
-        }
-        long groups = count(plan, "group");
-        long quotas = count(plan, "quota");
-        List<String> notes = notes(plan);
-        String text = "backup " + manifest.getId() + " of cluster "
-                + manifest.getCluster().getId() + ", taken from "
-                + Instant.ofEpochMilli(manifest.getStartedMs()) + " to "
-                + Instant.ofEpochMilli(manifest.getFinishedMs()) + "\n" + table
-                + (plan.whole()
-                        ? "\nand " + Counts.of(groups, "group") + ", " + Counts.of(quotas, "quota") + ", "
-                                + Counts.of(plan.users().size(), "user")
-                        : "")
-                + notes.stream().map(note -> "\nnote: " + note).collect(Collectors.joining());
-        return Shown.of(
-                text,
-                Json.map(
-                        "done",
-                        false,
-                        "id",
-                        manifest.getId(),
-                        "topics",
-                        topics,
-                        "groups",
-                        groups,
-                        "quotas",
-                        quotas,
-                        "users",
-                        plan.users().size(),
-                        "notes",
-                        notes));
     }
-
-    private static long count(RestorePlan plan, String kind) {
-        return plan.manifest().getItemsList().stream()
-                .filter(item -> plan.whole() && item.getKind().equals(kind))
-                .count();
-    }
-
-    private static List<String> notes(RestorePlan plan) {
-        List<String> notes = new ArrayList<>();
-        notes.add(
-                "messages older than the retention time are deleted once their topic opens; --retention none keeps them");
-        if (!plan.existingUsers().isEmpty()) {
-            notes.add("these users exist and stay as they are: " + String.join(", ", plan.existingUsers()));
-        }
-        long sealed = plan.users().stream()
-                .filter(user -> !user.getSealedSecret().isEmpty())
-                .count();
-        if (sealed > 0) {
-            notes.add(Counts.of(sealed, "user has", "users have")
-                    + " a signing secret, which works only if access.key-file has the old cluster's key");
-        }
-        return notes;
-    }
-}

@@ -1,5 +1,7 @@
 package io.raftmq.meta.model;
 
+import java.util.List;
+import java.util.stream.Stream;
 import io.raftmq.store.Membership;
 
 /**
@@ -13,6 +15,7 @@ import io.raftmq.store.Membership;
  * @param nextTopicUid the uid the next topic gets; a uid below it that names no topic was deleted
  * @param nextProducerId the id the next producer gets
  * @param subscriptionFloor the highest subscription version of any deleted group; a group of the same name starts above
+ * @param formerIds its ids before recoveries, oldest first
  */
 public record Cluster(
         long index,
@@ -22,39 +25,43 @@ public record Cluster(
         Membership metaGroup,
         long nextTopicUid,
         long nextProducerId,
-        long subscriptionFloor) {
+        long subscriptionFloor, List<String> formerIds) {
+/** Adds the current id to the former ones. */
+public Cluster retiringId() { List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
+return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids); }
+
 
     public Cluster withIndex(long value) {
         return new Cluster(
-                value, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor);
+                value, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withId(String value) {
         return new Cluster(
-                index, value, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor);
+                index, value, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withFeatureLevel(int value) {
-        return new Cluster(index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor);
+        return new Cluster(index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withSettings(ClusterSettings value) {
-        return new Cluster(index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor);
+        return new Cluster(index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withMetaGroup(Membership value) {
-        return new Cluster(index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor);
+        return new Cluster(index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withNextTopicUid(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor);
+        return new Cluster(index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withNextProducerId(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor);
+        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds);
     }
 
     public Cluster withSubscriptionFloor(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value);
+        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.record;
 
+import java.util.List;
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.proto.ClusterValue;
@@ -42,7 +43,7 @@ public final class ClusterValues {
         return ClusterValue.newBuilder()
                 .setFormat(STATE_FORMAT)
                 .setIndex(cluster.index())
-                .setId(cluster.id())
+                .setId(cluster.id()).addAllFormerIds(cluster.formerIds())
                 .setFeatureLevel(cluster.featureLevel())
                 .setSettings(of(cluster.settings()))
                 .setMetaGroup(of(cluster.metaGroup()))
@@ -68,6 +69,6 @@ public final class ClusterValues {
                 from(value.getMetaGroup()),
                 value.getNextTopicUid(),
                 value.getNextProducerId(),
-                value.getSubscriptionFloor());
+                value.getSubscriptionFloor(), List.copyOf(value.getFormerIdsList()));
     }
 }

@@ -1,6 +1,8 @@
 package io.raftmq.meta.record;
 
 import io.raftmq.client.wire.proto.DiskFullPolicy;
+import io.raftmq.meta.proto.PartitionRestoreValue;
+import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
@@ -54,7 +56,7 @@ public final class TopicValues {
                 .setConfig(of(topic.config()))
                 .setCreation(topic.creation())
                 .setFirstPartitions(topic.firstPartitions())
-                .setRestoring(topic.restoring())
+                .setRestoring(topic.restoring()).addAllPartitionRestores(topic.partitionRestores().stream().map(TopicValues::of).toList())
                 .build();
     }
 
@@ -66,8 +68,11 @@ public final class TopicValues {
                 from(value.getConfig()),
                 value.getCreation(),
                 value.getFirstPartitions(),
-                value.getRestoring());
-    }
+                value.getRestoring(), value.getPartitionRestoresList().stream().map(TopicValues::from).toList()); }
+
+public static PartitionRestoreValue of(PartitionRestore restore) { return PartitionRestoreValue.newBuilder().setPartition(restore.partition()).setRun(restore.run()).setTerm(restore.term()).build(); }
+
+public static PartitionRestore from(PartitionRestoreValue value) { return new PartitionRestore(value.getPartition(), value.getRun(), value.getTerm()); }
 
     public static PartitionValue of(Partition partition) {
         return PartitionValue.newBuilder()

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.PartitionRestore;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -74,7 +75,7 @@ final class BackupRules {
                 .setFirstPartitions(topic.firstPartitions())
                 .setSettings(RouteAnswers.topic(image, topic).getSettings())
                 .setCreation(topic.creation())
-                .setRestoring(topic.restoring())
+                .setRestoring(topic.restoring()).addAllRestoringPartitions(topic.partitionRestores().stream().map(PartitionRestore::partition).toList())
                 .build();
     }
 
@@ -144,7 +145,7 @@ final class BackupRules {
             requireLevel(image);
             after = request.getAfter();
             answer.setCluster(BackupCluster.newBuilder()
-                    .setId(image.clusterId())
+                    .setId(image.clusterId()).addAllFormerIds(image.cluster().formerIds())
                     .setFeatureLevel(image.featureLevel())
                     .setNextTopicUid(FirstIds.nextTopicUid(image))
                     .setNextProducerId(FirstIds.nextProducerId(image))

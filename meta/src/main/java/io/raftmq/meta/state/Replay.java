@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.proto.PartitionRestoreChanged;
 import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -106,7 +107,11 @@ final class Replay {
                 draft.removeTopic(topic(record.getTopicDeleted().getUid()));
             case TOPIC_RESTORED ->
                 draft.putTopic(topic(record.getTopicRestored().getUid()).restored());
-            case PARTITION_TARGETED -> {
+            case PARTITION_RESTORE_CHANGED -> {
+PartitionRestoreChanged change = record.getPartitionRestoreChanged();
+draft.putTopic(topic(change.getUid()).with(TopicValues.from(change.getRestore()), change.getEnded()));
+}
+case PARTITION_TARGETED -> {
                 Partition partition = partition(
                         record.getPartitionTargeted().getUid(),
                         record.getPartitionTargeted().getPartition());
@@ -152,6 +157,7 @@ final class Replay {
     }
 
     private void form(ClusterFormed formed) {
+if (!draft.cluster().id().isEmpty() && draft.cluster().featureLevel() >= FeatureLevel.LOSSLESS_RESTORE) { draft.cluster(Cluster::retiringId); }
         draft.cluster(cluster -> cluster.withId(formed.getClusterId()));
         for (FormedNode node : formed.getNodesList()) {
             List<Directory> directories = List.of(NodeValues.from(node.getDirectory()));

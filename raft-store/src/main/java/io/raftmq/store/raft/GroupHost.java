@@ -189,7 +189,17 @@ public final class GroupHost implements AutoCloseable {
         });
     }
 
-    Set<GroupId> takeImported() {
+    ReplacedReplica replaced(GroupId id) {
+return new ReplacedReplica(resources, id, () -> exclusively(id, () -> {
+if (groups.containsKey(id)) { throw new IllegalStateException(id + ": cannot be overwritten"); }
+resources.state().beginErase(id);
+erase(id, resources.commitLog(), resources.state());
+JraftPools.forget(id, resources.options().self());
+return id;
+}));
+}
+
+Set<GroupId> takeImported() {
         Set<GroupId> taken = new HashSet<>(imported);
         imported.removeAll(taken);
         taken.removeIf(groups::containsKey);

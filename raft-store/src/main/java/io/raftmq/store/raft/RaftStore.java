@@ -111,7 +111,10 @@ public final class RaftStore implements AutoCloseable {
         return host.beginImport(id, source, point, voters);
     }
 
-    /** The groups that are not running and whose import began since the last call. They have data to erase if they never start. */
+    /** For a restore that reuses the id of a group. */
+public ReplacedReplica replaced(GroupId id) { return host.replaced(id); }
+
+/** The groups that are not running and whose import began since the last call. They have data to erase if they never start. */
     public Set<GroupId> takeImported() {
         return host.takeImported();
     }

@@ -49,7 +49,7 @@ final class IdleGroupDecider {
         return group.subscriptionVersion() == 0
                 && !owned
                 && group.cursor() == ConsumerGroup.NOT_STARTED
-                && time - group.committedMs() > MemberDecider.IDLE_MS
+                && group.committedMs() < state.head.pauses().cutoff(time, MemberDecider.IDLE_MS)
                 && state.members.of(group.number()).isEmpty();
     }
 }

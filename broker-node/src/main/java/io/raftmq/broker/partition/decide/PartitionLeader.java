@@ -456,7 +456,8 @@ public final class PartitionLeader {
             return;
         }
         long time = pipeline.time(nowMs);
-        spills.releaseDiscarded(time);
+        halves.resumeDeadlines(transactions, time);
+spills.releaseDiscarded(time);
         for (ConsumerGroup known : pipeline.view().groups.all()) {
             boolean letters = known.deadLetters().held() > 0;
             if (letters || known.outstanding().nextDeadline() <= time) {

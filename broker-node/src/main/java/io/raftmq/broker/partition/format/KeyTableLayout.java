@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.format;
 
+import java.util.Arrays;
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.Forgettable;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
@@ -35,7 +36,13 @@ public enum KeyTableLayout {
         this.kind = (byte) kind;
     }
 
-    public void put(StateWriter out, KeyHash key, long replacedMs, long forgetAtMs, byte[] value) {
+    /** When the entry is forgotten, if this is a key of the table's index by time; else 0. */
+public long forgetAtMs(byte[] key) { return key[0] == kind + 1 ? dueOf(key).forgetAtMs() : 0; }
+
+/** Whether the key lies behind all of this table's. */
+public boolean precedes(byte[] key) { return Arrays.compareUnsigned(counted(), key) < 0; }
+
+public void put(StateWriter out, KeyHash key, long replacedMs, long forgetAtMs, byte[] value) {
         if (replacedMs != 0 && replacedMs != forgetAtMs) {
             out.delete(timed(replacedMs, key));
         }

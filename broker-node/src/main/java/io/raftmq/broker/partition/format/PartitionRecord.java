@@ -35,7 +35,7 @@ public sealed interface PartitionRecord
                 DeadLetterRecord,
                 ModeRecord,
                 StoryRecord,
-                SpillRecord,
+                SpillRecord, RestoreRecord,
                 HeldRecord,
                 LaneRecord,
                 TransactionRecord {

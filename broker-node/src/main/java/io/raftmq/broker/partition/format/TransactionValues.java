@@ -56,7 +56,7 @@ public final class TransactionValues {
         return to.toArray();
     }
 
-    static OpenTransaction open(long id, byte[] value) {
+    public static OpenTransaction open(long id, byte[] value) {
         ByteSource from = new ByteSource(value);
         String group = from.text(MAX_GROUP_BYTES);
         long storedAtMs = from.varint();

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.broker.partition.format.RestoreCodec;
+import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ByteSource;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
@@ -9,7 +11,7 @@ import io.raftmq.broker.partition.model.held.HeldTotals;
 
 /** The scalars of a partition's state; stored as one value with each entry. */
 public final class PartitionHead {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 1; private static final int PACKS_KEYS = 1; private static final int HAS_PAUSES = 2;
 
     private long endOffset;
     private long logStart;
@@ -24,7 +26,7 @@ public final class PartitionHead {
     private long trimmedBytes;
     private long firstIndex;
     private long events;
-    private boolean packsKeys;
+    private boolean packsKeys; private Pauses pauses = Pauses.NONE;
     private final HeldTotals held;
 
     /** The state of a partition in which nothing has happened. */
@@ -52,11 +54,13 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        packsKeys = from.left() > 0 && from.varint(1, 1) == 1;
+        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES) : 0;
+packsKeys = (flags & PACKS_KEYS) != 0;
+if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
         from.end();
     }
 
-    static PartitionHead decode(byte[] value) {
+    public static PartitionHead decode(byte[] value) {
         return new PartitionHead(new ByteSource(value));
     }
 
@@ -81,8 +85,9 @@ public final class PartitionHead {
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
-        // Absent until set: below feature level 3 the bytes must equal those of older nodes.
-        return (packsKeys ? to.varint(1) : to).toArray();
+        if (!pauses.periods().isEmpty()) { return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | (packsKeys ? PACKS_KEYS : 0))).toArray(); }
+// Absent until set: below feature level 3 the bytes must equal those of older nodes.
+        return (packsKeys ? to.varint(PACKS_KEYS) : to).toArray();
     }
 
     PartitionHead copy() {
@@ -154,7 +159,11 @@ public final class PartitionHead {
         return packsKeys;
     }
 
-    void packKeys() {
+    public Pauses pauses() { return pauses; }
+
+void pauses(Pauses value) { pauses = value; }
+
+void packKeys() {
         packsKeys = true;
     }
 

@@ -1,5 +1,10 @@
 package io.raftmq.broker.request.backup;
 
+import java.nio.ByteBuffer;
+import io.raftmq.broker.host.DiskWatch;
+import java.util.Map;
+import java.util.HashMap;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.broker.partition.PartitionJumps;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.BackupEntry;
@@ -24,9 +29,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The steps of RESTORE_REPLICA. Only a topic that is marked as being restored is written to. Not thread-safe. */
+/** The steps of RESTORE_REPLICA. Only a partition that is marked as being restored is written to, and only below the trim mark. Not thread-safe. */
 final class ImportSessions {
-    private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDefaultInstance();
+    private static final int MAX_GROUP_NAME = 1_024;
+private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDefaultInstance();
     private static final RestoreReplicaResponse COMPLETE =
             RestoreReplicaResponse.newBuilder().setComplete(true).build();
     private static final RestoreReplicaResponse LOST =
@@ -34,13 +40,12 @@ final class ImportSessions {
 
     private static final class Session {
         final long id;
-        final long appliedTerm;
+        final long term; final ByteBuffer lastEntry;
         final ReplicaImport replica;
         final BackupEntryDecoder entries = new BackupEntryDecoder();
-        long received;
+        long received; long stateBytes;
 
-        Session(long id, long appliedTerm, ReplicaImport replica) {
-            this.appliedTerm = appliedTerm;
+        Session(long id, long term, ByteBuffer lastEntry, ReplicaImport replica) { this.term = term; this.lastEntry = lastEntry;
             this.id = id;
             this.replica = replica;
         }
@@ -49,29 +54,29 @@ final class ImportSessions {
     private final RaftStore store;
     private final PeerAddress self;
     private final Supplier<MetadataImage> image;
-    private final BooleanSupplier diskIsFull;
+    private final DiskWatch disk;
     private final Sessions<GroupId, Session> sessions;
 
     ImportSessions(
             RaftStore store,
             PeerAddress self,
             Supplier<MetadataImage> image,
-            BooleanSupplier diskIsFull,
+            DiskWatch disk,
             LongSupplier nanos) {
         this.store = store;
         this.self = self;
         this.image = image;
-        this.diskIsFull = diskIsFull;
+        this.disk = disk;
         this.sessions = new Sessions<>(nanos, session -> session.replica.close());
     }
 
     RestoreReplicaResponse serve(RestoreReplicaRequest request) {
         GroupId id = new GroupId(request.getTopicUid(), request.getPartition());
-        List<PeerAddress> voters = voters(id);
+        List<PeerAddress> voters = voters(id, request.getTerm());
         if (store.isMember(id)) {
             return COMPLETE;
         }
-        if (diskIsFull.getAsBoolean() || !store.hasRoom()) {
+        if (disk.refusesSends() || !store.hasRoom()) {
             throw new InvalidRequestException(
                     ErrorCode.DISK_FULL, "the node's disk is full: add space, and run the restore again");
         }
@@ -80,17 +85,23 @@ final class ImportSessions {
             ReplicaPoint point = new ReplicaPoint(
                     from.getFirstIndex(), from.getPriorTerm(), from.getAppliedIndex(), from.getAppliedTerm());
             GroupId source = new GroupId(from.getTopicUid(), from.getPartition());
-            sessions.open(
+            long term = request.getTerm() > 0 ? request.getTerm() : point.appliedTerm() + PartitionJumps.TERMS;
+ByteBuffer lastEntry = lastEntry(request);
+sessions.open(
                     id,
                     () -> new Session(
-                            request.getSession(), point.appliedTerm(), store.beginImport(id, source, point, voters)));
+                            request.getSession(), term, lastEntry, store.beginImport(id, source, point, voters)));
             return MORE;
         }
         Session session = sessions.get(id);
         if (session == null || session.id != request.getSession()) {
             return LOST;
         }
-        try {
+        // The state is written twice: to a file, and at the end to the database.
+long bytes = request.getStep() == BackupStep.BACKUP_END ? session.stateBytes : request.getData().size();
+if (bytes > 0 && !disk.admitsCopy(bytes)) {
+throw new InvalidRequestException(ErrorCode.DISK_FULL, "the node at " + self.host() + " has no room left below disk.trim.percent: add space"); }
+try {
             return request.getStep() == BackupStep.BACKUP_END ? commit(id, session) : append(session, request);
         } catch (RuntimeException e) {
             sessions.end(id); // a piece may have been written in part
@@ -101,7 +112,9 @@ final class ImportSessions {
         }
     }
 
-    void sweep() {
+    void end(GroupId id) { sessions.end(id); }
+
+void sweep() {
         sessions.endExpired();
     }
 
@@ -109,8 +122,18 @@ final class ImportSessions {
         sessions.endAll();
     }
 
-    private RestoreReplicaResponse commit(GroupId id, Session session) {
-        session.replica.commit(session.appliedTerm + PartitionJumps.TERMS, PartitionJumps.entryAfterRestore());
+    /** Depends on the request alone, since all replicas must get the same entry. */
+private ByteBuffer lastEntry(RestoreReplicaRequest request) {
+if ((request.getPausedMs() > 0 || request.hasRewind()) && image.get().featureLevel() < FeatureLevel.LOSSLESS_RESTORE) {
+throw new InvalidRequestException(ErrorCode.FEATURE_LEVEL, "this restore requires feature level " + FeatureLevel.LOSSLESS_RESTORE); }
+Map<String, Long> rewind = new HashMap<>();
+request.getRewind().getGroupsList().forEach(each -> rewind.put(each.getGroup(), each.getOffset()));
+
+InvalidRequestException.require(rewind.entrySet().stream().allMatch(each -> each.getKey().length() <= MAX_GROUP_NAME && each.getValue() >= 0), "a group's name or offset is invalid");
+return PartitionJumps.entryAfterRestore(request.getPausedMs(), request.hasRewind() ? rewind : null); }
+
+private RestoreReplicaResponse commit(GroupId id, Session session) {
+        session.replica.commit(session.term, session.lastEntry);
         sessions.end(id);
         return COMPLETE;
     }
@@ -121,7 +144,8 @@ final class ImportSessions {
             return repeated ? MORE : LOST;
         }
         if (request.getStep() == BackupStep.BACKUP_STATE) {
-            session.replica.appendState(request.getData().toByteArray());
+            session.stateBytes += request.getData().size();
+session.replica.appendState(request.getData().toByteArray());
         } else {
             session.replica.appendLog(session.entries.add(request.getData().asReadOnlyByteBuffer()).stream()
                     .map(ImportSessions::record)
@@ -140,7 +164,7 @@ final class ImportSessions {
         return new LogRecord(kind, entry.index(), entry.term(), entry.payload());
     }
 
-    private List<PeerAddress> voters(GroupId id) {
+    private List<PeerAddress> voters(GroupId id, long term) {
         MetadataImage now = image.get();
         Topic topic = now.topic(id.topicUid()).orElse(null);
         if (topic == null) {
@@ -149,7 +173,7 @@ final class ImportSessions {
             throw new InvalidRequestException(
                     ErrorCode.NOT_READY, "this node does not know the topic with uid " + id.topicUid() + " yet");
         }
-        InvalidRequestException.require(topic.restoring(), "topic " + topic.name() + " is not being restored");
+        InvalidRequestException.require(term == 0 ? topic.restoring() : topic.restoreOf(id.partition()).filter(restore -> restore.term() == term).isPresent(), "topic " + topic.name() + " is not being restored");
         List<PeerAddress> voters = now.partition(id).stream()
                 .flatMap(partition -> partition.replicas().stream())
                 .map(Replica::peer)

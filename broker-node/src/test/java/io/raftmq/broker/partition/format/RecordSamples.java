@@ -57,7 +57,7 @@ public final class RecordSamples {
             new PartitionRecord.ForgetProducers(List.of(1L, Long.MAX_VALUE)),
             new PartitionRecord.SkipLeases(77),
             new PartitionRecord.SkipNumbers(1L << 30),
-            new PartitionRecord.ForgetAllProducers(),
+            new PartitionRecord.ForgetAllProducers(), new RestoreRecord.PauseDeadlines(1_700_000_000_000L), new RestoreRecord.ResumeDeadlines(3_600_000, List.of(7L, 300L)), new RestoreRecord.RewindClassic(Map.of("billing", 300L)),
             new PartitionRecord.PackKeys(),
             new PartitionRecord.Fail(3, DeadReason.FAILED, "no stock", 5_000, RANGES),
             new PartitionRecord.Fail(3, DeadReason.TIMED_OUT, "", 0, RANGES),

@@ -1,5 +1,9 @@
 package io.raftmq.client.cli.backup;
 
+import java.nio.file.FileStore;
+import io.raftmq.client.objectstore.DirectoryStore;
+import java.util.HashMap;
+import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.FailureCode;
@@ -22,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one backup: the partitions one after the other, then the metadata. The manifest is written last. */
+/** Takes one backup: the partitions, then the metadata. The manifest is written last, and names the partitions that could not be read. */
 public final class BackupRun {
     /** @param writtenBytes of the chunks that were not taken over from an earlier backup */
     public record Result(BackupManifest manifest, long writtenBytes) {}
@@ -46,78 +50,60 @@ public final class BackupRun {
         String clusterId = before.getCluster().getId();
         users(before, skipUsers); // a missing permission shows now, and not after hours
         try (StoreLock lock = StoreLock.acquire(store, StoreLock.CREATE, Clock.systemUTC())) {
-            Map<List<Long>, BackupPartition> earlier = earlier(clusterId);
-            PartitionBackup copier = new PartitionBackup(cluster, store, lock, transfer, clusterId);
-            List<BackupPartition> partitions = new ArrayList<>();
-            List<BackupTopic> topics = openTopics(before);
-            transfer.begin(
-                    "backing up",
-                    topics.stream().mapToInt(BackupTopic::getPartitions).sum());
-            for (BackupTopic topic : topics) {
-                for (int number = 0; number < topic.getPartitions(); number++) {
-                    BackupPartition base = full ? null : earlier.get(List.of(topic.getUid(), (long) number));
-                    copy(copier, topic, number, base).ifPresent(partitions::add);
-                    transfer.partitionDone();
-                }
-            }
-            // Read last, so that it has every producer id, group version and owner epoch that a partition has.
-            BackupMetadataResponse after = cluster.metadata();
-            Set<Long> existing =
-                    after.getTopicsList().stream().map(BackupTopic::getUid).collect(Collectors.toSet());
-            Set<Long> unopened = before.getTopicsList().stream()
-                    .filter(BackupTopic::getRestoring)
-                    .map(BackupTopic::getUid)
-                    .collect(Collectors.toSet());
-            partitions.removeIf(
-                    partition -> !existing.contains(partition.getPoint().getTopicUid()));
-            BackupManifest manifest = BackupManifest.newBuilder()
-                    .setId(ManifestFormat.newId(started))
-                    .setStartedMs(started.toEpochMilli())
-                    .setFinishedMs(System.currentTimeMillis())
-                    .setCluster(after.getCluster())
-                    .addAllTopics(openTopics(after).stream()
-                            .filter(topic -> !unopened.contains(topic.getUid()))
-                            .toList())
-                    .addAllItems(after.getItemsList())
-                    .addAllUsers(users(after, skipUsers))
-                    .addAllPartitions(partitions)
-                    .build();
-            byte[] content = ManifestFormat.encode(manifest);
-            lock.check();
-            store.put(ManifestFormat.PREFIX + manifest.getId(), content);
-            return new Result(manifest, copier.writtenBytes());
-        }
-    }
+            Map<PartitionId, BackupPartition> newest = earlier(clusterId);
+Map<PartitionId, BackupPartition> earlier = full ? Map.of() : newest;
+try (Unfinished unfinished = new Unfinished(store, clusterId, full, warn)) {
+Map<PartitionId, BackupPartition> bases = new HashMap<>(earlier);
+bases.putAll(unfinished.partitions());
+PartitionBackup copier = new PartitionBackup(cluster, store, lock, transfer, clusterId, room(bases), unfinished);
+ClusterCopy copy = new ClusterCopy(cluster, copier, transfer, bases);
 
-    private Optional<BackupPartition> copy(
-            PartitionBackup copier, BackupTopic topic, int number, @Nullable BackupPartition base) throws IOException {
-        try {
-            return copier.copy(topic, number, base);
-        } catch (RaftMqException e) {
-            if (e.code() == FailureCode.UNKNOWN_TOPIC
-                    && cluster.metadata().getTopicsList().stream().noneMatch(now -> now.getUid() == topic.getUid())) {
-                return Optional.empty();
-            }
-            throw new RaftMqException(
-                    e.code(),
-                    e.retryable(),
-                    false,
-                    "partition " + number + " of topic " + topic.getName() + " was not backed up: " + e.getMessage());
-        }
-    }
+copy.run();
+for (PartitionId gap : copy.gaps.keySet()) {
+BackupPartition older = earlier.get(gap);
+if (older != null && copier.isStored(older)) { copy.partitions.add(older); }
+}
+BackupManifest manifest = manifest(started, copy, skipUsers);
+byte[] content = ManifestFormat.encode(manifest);
+lock.check();
+store.put(ManifestFormat.PREFIX + manifest.getId(), content);
+unfinished.clear();
+return new Result(manifest, copier.writtenBytes());
+}}}
 
-    private List<AlterUserRequest> users(BackupMetadataResponse metadata, boolean skip) {
+private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) {
+// Read last, so that it has every producer id, group version and owner epoch that a partition has.
+BackupMetadataResponse after = cluster.metadata();
+List<BackupTopic> topics = after.getTopicsList().stream().filter(topic -> !topic.getRestoring() && !copy.unopened.contains(topic.getUid())).toList();
+Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
+return BackupManifest.newBuilder().setId(ManifestFormat.newId(started)).setStartedMs(started.toEpochMilli()).setFinishedMs(System.currentTimeMillis())
+.setCluster(after.getCluster()).addAllTopics(topics).addAllItems(after.getItemsList()).addAllUsers(users(after, skipUsers))
+.addAllPartitions(copy.partitions.stream().filter(each -> uids.contains(each.getPoint().getTopicUid())).toList())
+.addAllGaps(copy.gaps.values().stream().filter(gap -> uids.contains(gap.getTopicUid())).toList())
+.setGroupTopicsLast(true).build();
+}
+
+/** Refuses a directory that cannot even hold the messages beyond those that it has. */
+private StoreRoom room(Map<PartitionId, BackupPartition> bases) throws IOException {
+if (!(store instanceof DirectoryStore directory)) { return StoreRoom.UNLIMITED; }
+FileStore disk = directory.fileSystem();
+List<NodeReport> nodes = cluster.reports();
+StoreRoom room = StoreRoom.of(store.toString(), disk.getTotalSpace(), disk::getUsableSpace, nodes, cluster::trimPercent, cluster.timeout());
+Map<PartitionId, Long> needed = new HashMap<>();
+nodes.forEach(node -> node.getPartitionsList().forEach(led -> needed.put(new PartitionId(led.getTopicUid(), led.getPartition()), led.getBytes())));
+bases.forEach((id, base) -> needed.computeIfPresent(id, (same, bytes) -> Math.max(0, bytes - Backups.bytes(List.of(base)))));
+room.require(needed.values().stream().mapToLong(Long::longValue).sum());
+return room;
+}
+
+private List<AlterUserRequest> users(BackupMetadataResponse metadata, boolean skip) {
         return skip || metadata.getCluster().getUsers() == 0 ? List.of() : cluster.users();
     }
 
-    private static List<BackupTopic> openTopics(BackupMetadataResponse metadata) {
-        return metadata.getTopicsList().stream()
-                .filter(topic -> !topic.getRestoring())
-                .toList();
-    }
+    
 
-    /** The partitions of the newest backup that can be read, by topic uid and number. */
-    private Map<List<Long>, BackupPartition> earlier(String clusterId) throws IOException {
+    /** The partitions of the newest backup that can be read. */
+    private Map<PartitionId, BackupPartition> earlier(String clusterId) throws IOException {
         Backups backups = new Backups(store);
         List<String> ids = backups.ids();
         for (int i = ids.size() - 1; i >= 0; i--) {
@@ -133,11 +119,7 @@ public final class BackupRun {
                         + manifest.getCluster().getId() + ", and this is cluster " + clusterId
                         + ": use another directory or prefix");
             }
-            return manifest.getPartitionsList().stream()
-                    .collect(Collectors.toMap(
-                            each -> List.of(each.getPoint().getTopicUid(), (long)
-                                    each.getPoint().getPartition()),
-                            each -> each));
+            return PartitionId.index(manifest.getPartitionsList());
         }
         return Map.of();
     }

@@ -28,7 +28,10 @@ final class ManifestFormat {
     static final int MAX_BYTES = 256 << 20;
 
     private static final byte[] MAGIC = "RMQBAK\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 1;
+    
+/** Only an incomplete backup has version 2, so that a tool of 0.2.0 does not take it for a complete one. */
+private static final int VERSION = 2;
+
     private static final int HEADER_BYTES = 12;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -49,13 +52,21 @@ final class ManifestFormat {
         }
         ByteBuffer out = ByteBuffer.allocate(length + Sha256.BYTES)
                 .put(MAGIC)
-                .putInt(VERSION)
+                .putInt(manifest.getGapsCount() == 0 ? 1 : VERSION)
                 .put(manifest.toByteArray());
         return out.put(Sha256.of(out.array(), length)).array();
     }
 
     static BackupManifest decode(String id, byte[] content) throws BadBackupException {
         String name = "manifest " + PREFIX + id;
+BackupManifest manifest = parse(name, content);
+if (!manifest.getId().equals(id)) { throw new BadBackupException(name, "is the manifest of another backup, " + manifest.getId());
+} else if (!manifest.getPartitionsList().stream().allMatch(ManifestFormat::isWhole)) { throw new BadBackupException(name, "is damaged: a partition's chunks do not cover its log"); }
+return manifest;
+}
+
+/** Also reads the manifest of an unfinished backup. */
+static BackupManifest parse(String name, byte[] content) throws BadBackupException {
         int known = Math.min(content.length, MAGIC.length);
         int length = content.length - Sha256.BYTES;
         if (!Arrays.equals(content, 0, known, MAGIC, 0, known)) {
@@ -70,13 +81,7 @@ final class ManifestFormat {
             throw new BadBackupException(name, "is truncated or damaged: its SHA-256 does not match");
         }
         try {
-            BackupManifest manifest = BackupManifest.parser().parseFrom(content, HEADER_BYTES, length - HEADER_BYTES);
-            if (!manifest.getId().equals(id)) {
-                throw new BadBackupException(name, "is the manifest of another backup, " + manifest.getId());
-            } else if (!manifest.getPartitionsList().stream().allMatch(ManifestFormat::isWhole)) {
-                throw new BadBackupException(name, "is damaged: a partition's chunks do not cover its log");
-            }
-            return manifest;
+            return BackupManifest.parser().parseFrom(content, HEADER_BYTES, length - HEADER_BYTES);
         } catch (InvalidProtocolBufferException e) {
             throw new BadBackupException(name, "is damaged: " + e.getMessage());
         }

@@ -1,5 +1,10 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.wire.proto.ClassicOffsets;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
 import com.google.protobuf.ByteString;
@@ -35,9 +40,10 @@ final class PartitionBackup {
     private final StoreLock lock;
     private final Transfer transfer;
     private final String clusterId;
-    private long writtenBytes;
+    private final StoreRoom room; private final Unfinished unfinished;
+private long writtenBytes;
 
-    PartitionBackup(BackupCalls cluster, ObjectStore store, StoreLock lock, Transfer transfer, String clusterId) {
+    PartitionBackup(BackupCalls cluster, ObjectStore store, StoreLock lock, Transfer transfer, String clusterId, StoreRoom room, Unfinished unfinished) { this.room = room; this.unfinished = unfinished;
         this.cluster = cluster;
         this.store = store;
         this.lock = lock;
@@ -52,7 +58,9 @@ final class PartitionBackup {
     /**
      * Returns nothing for a partition in which nothing has happened.
      *
-     * @param earlier the same partition in an earlier backup
+     * @param earlier the same partition in an earlier backup, which may be unfinished
+     * @throws RaftMqException if the partition cannot be read
+     * @throws IOException if the store fails
      */
     Optional<BackupPartition> copy(BackupTopic topic, int partition, @Nullable BackupPartition earlier)
             throws IOException {
@@ -72,12 +80,29 @@ final class PartitionBackup {
         } finally {
             cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build());
         }
-        throw new IOException("partition " + partition + " of topic " + topic.getName()
-                + " lost its leader or its oldest messages " + ATTEMPTS
+        throw new RaftMqException(FailureCode.TIMED_OUT, true, false, "it lost its leader or its oldest messages " + ATTEMPTS
                 + " times while it was read: check the nodes' disks and the store's speed, or raise --rate");
     }
 
-    private final class Copy {
+    /** Where the classic groups stand now; empty if the leader is of 0.2.0. */
+Optional<ClassicOffsets> classicOffsets(BackupTopic topic, int partition) throws IOException {
+Copy copy = new Copy(topic, partition);
+try {
+BackupPartitionResponse begun = copy.call(copy.request(BackupStep.BACKUP_BEGIN));
+return begun.hasClassic() ? Optional.of(begun.getClassic()) : Optional.empty();
+} finally { cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build()); }
+}
+
+/** Whether the store still has all chunks of a partition of an earlier backup. */
+boolean isStored(BackupPartition earlier) throws IOException { return storedChunks(earlier).containsAll(Backups.chunks(earlier)); }
+
+private Set<BackupChunk> storedChunks(BackupPartition earlier) throws IOException {
+ChunkFormat format = new ChunkFormat(clusterId, earlier.getPoint());
+Map<String, Long> sizes = store.list(format.prefix());
+return Backups.chunks(earlier).stream().filter(chunk -> sizes.getOrDefault(format.key(chunk), 0L) == chunk.getSize()).collect(Collectors.toSet());
+}
+
+private final class Copy {
         final BackupPartition.Builder result = BackupPartition.newBuilder();
         private final BackupTopic topic;
         private final int partition;
@@ -97,11 +122,7 @@ final class PartitionBackup {
         }
 
         /** Starts from those chunks of an earlier backup that the store still has. */
-        void takeOver(BackupPartition earlier) throws IOException {
-            Map<String, Long> sizes = store.list(format.prefix());
-            Backups.chunks(earlier).stream()
-                    .filter(chunk -> sizes.getOrDefault(format.key(chunk), 0L) == chunk.getSize())
-                    .forEach(stored::add);
+        void takeOver(BackupPartition earlier) throws IOException { stored.addAll(storedChunks(earlier));
             result.setPoint(earlier.getPoint())
                     .addAllLog(earlier.getLogList().stream()
                             .takeWhile(stored::contains)
@@ -140,7 +161,7 @@ final class PartitionBackup {
                 offset += piece.getData().size();
                 pending = pending.concat(piece.getData());
                 if (pending.size() >= ChunkFormat.TARGET_BYTES || (ended && !pending.isEmpty())) {
-                    result.addState(put(format.state(pending)));
+                    put(format.state(pending), result::addState);
                     pending = ByteString.EMPTY;
                 }
                 if (ended) {
@@ -170,7 +191,7 @@ final class PartitionBackup {
                     pendingBytes += ChunkFormat.size(entry);
                     next++;
                     if (pendingBytes >= ChunkFormat.TARGET_BYTES || next > point.getAppliedIndex()) {
-                        result.addLog(put(format.log(pending)));
+                        put(format.log(pending), result::addLog);
                         pending.clear();
                         pendingBytes = 0;
                     }
@@ -194,12 +215,15 @@ final class PartitionBackup {
             return response;
         }
 
-        private BackupChunk put(ChunkFormat.Encoded encoded) throws IOException {
-            if (stored.add(encoded.chunk())) {
-                store.put(format.key(encoded.chunk()), encoded.content().array());
-                writtenBytes += encoded.chunk().getSize();
-            }
-            return encoded.chunk();
+        private void put(ChunkFormat.Encoded encoded, Consumer<BackupChunk> list) throws IOException {
+BackupChunk chunk = encoded.chunk();
+list.accept(chunk);
+if (stored.add(chunk)) {
+room.await(chunk.getSize());
+store.put(format.key(chunk), encoded.content().array());
+writtenBytes += chunk.getSize();
+unfinished.advanced(result.build(), chunk.getSize());
+}
         }
     }
 }

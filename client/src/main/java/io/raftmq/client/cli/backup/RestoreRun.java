@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.Map;
+import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
@@ -32,31 +34,29 @@ import java.util.stream.Collectors;
  */
 public final class RestoreRun {
     private static final int PIECE_BYTES = 512 << 10;
-    private static final int ATTEMPTS = 5;
+    
 
     private final BackupCalls cluster;
-    private final Backups backups;
+    private final ReplicaWriter writer;
     private final RestorePlan plan;
     private final Transfer transfer;
 
     public RestoreRun(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) {
         this.cluster = cluster;
-        this.backups = backups;
+        this.writer = new ReplicaWriter(cluster, backups, plan, transfer);
         this.plan = plan;
         this.transfer = transfer;
     }
 
     /** Returns when every partition has a leader. */
     public void run() throws IOException {
-        BackupManifest manifest = plan.manifest();
-        Set<String> opened = cluster.metadata().getTopicsList().stream()
-                .filter(topic -> !topic.getRestoring())
-                .map(BackupTopic::getName)
-                .collect(Collectors.toSet());
+        if (plan.inPlace()) { new InPlaceRestore(cluster, plan).run(writer, transfer); return; }
+BackupManifest manifest = plan.manifest();
+Map<Long, BackupTopic> existing = cluster.metadata().getTopicsList().stream().collect(Collectors.toMap(BackupTopic::getUid, topic -> topic));
         if (plan.whole()) {
             cluster.restore(RestoreMetadataRequest.newBuilder().setCluster(manifest.getCluster()));
         }
-        List<TopicInfo> created = plan.topics().stream().map(this::create).toList();
+        List<TopicInfo> created = plan.topics().stream().map(this::create).toList(); requireRoom(created, existing);
         if (plan.whole()) {
             items(manifest.getItemsList());
         }
@@ -64,9 +64,10 @@ public final class RestoreRun {
                 "restoring",
                 created.stream().mapToInt(TopicInfo::getPartitionsCount).sum());
         for (int i = 0; i < created.size(); i++) {
-            for (BackupPartition partition : withEmpty(plan.topics().get(i))) {
-                if (!opened.contains(created.get(i).getName())) {
-                    write(created.get(i), partition);
+            BackupTopic before = existing.get(created.get(i).getUid());
+for (BackupPartition partition : plan.topics().get(i).withEmpty()) {
+                if (before == null || before.getRestoring()) {
+                    writer.write(created.get(i), partition, 0);
                 }
                 transfer.partitionDone();
             }
@@ -74,23 +75,23 @@ public final class RestoreRun {
         plan.users().forEach(cluster::createUser);
         created.forEach(topic -> cluster.restore(
                 RestoreMetadataRequest.newBuilder().setName(topic.getName()).setOpenUid(topic.getUid())));
-        created.forEach(cluster::awaitLeaders);
-    }
+        created.forEach(topic -> IntStream.range(0, topic.getPartitionsCount()).forEach(number -> cluster.awaitLeader(topic, number))); }
 
-    /** Empty partitions are written too, since they also have to skip numbers. */
-    private static BackupPartition[] withEmpty(RestorePlan.Target topic) {
-        BackupPartition[] all = new BackupPartition[topic.source().getPartitions()];
-        Arrays.setAll(
-                all,
-                number -> BackupPartition.newBuilder()
-                        .setPoint(BackupPoint.newBuilder()
-                                .setTopicUid(topic.source().getUid())
-                                .setPartition(number)
-                                .setFirstIndex(1))
-                        .build());
-        topic.partitions().forEach(partition -> all[partition.getPoint().getPartition()] = partition);
-        return all;
-    }
+/** Only now is the placement known. A refusal takes back the topics that this run has created. */
+private void requireRoom(List<TopicInfo> created, Map<Long, BackupTopic> existing) throws IOException {
+RestoreRoom room = RestoreRoom.of(cluster);
+for (int i = 0; i < created.size(); i++) {
+TopicInfo topic = created.get(i);
+BackupTopic before = existing.get(topic.getUid());
+for (BackupPartition partition : plan.topics().get(i).partitions()) {
+int number = partition.getPoint().getPartition();
+if (before == null) { room.place(partition, topic.getPartitions(number).getReplicasList());
+} else if (before.getRestoring()) { room.place(partition, writer.lacking(topic, number)); }
+}}
+try { room.requirePlaced(); } catch (IOException e) {
+created.stream().filter(topic -> !existing.containsKey(topic.getUid())).forEach(cluster::delete);
+throw e;
+}}
 
     private TopicInfo create(RestorePlan.Target topic) {
         return cluster.restore(RestoreMetadataRequest.newBuilder()
@@ -115,96 +116,4 @@ public final class RestoreRun {
         }
     }
 
-    private void write(TopicInfo topic, BackupPartition partition) throws IOException {
-        int number = partition.getPoint().getPartition();
-        String name = "partition " + number + " of topic " + topic.getName();
-        List<Integer> replicas = topic.getPartitions(number).getReplicasList();
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Upload upload = new Upload(
-                    topic.getUid(),
-                    number,
-                    cluster.nodes().stream()
-                            .filter(node -> replicas.contains(node.getId()))
-                            .toList());
-            if (upload.nodes.size() < replicas.size()) {
-                throw new IOException(
-                        "a node of " + name + " was removed: delete the topic, and run the restore again");
-            }
-            try {
-                if (upload.all(partition)) {
-                    return;
-                }
-            } catch (RaftMqException e) {
-                throw new RaftMqException(
-                        e.code(),
-                        e.retryable(),
-                        false,
-                        name + " was not restored: " + e.getMessage() + ". Run the same command again to continue");
-            }
-        }
-        throw new IOException(name + " was interrupted " + ATTEMPTS
-                + " times: check that its nodes stay up and that only one restore runs");
     }
-
-    /** One attempt to write a partition to all its nodes at once. Its methods return false if a node has lost the session. */
-    private final class Upload {
-        /** Those whose replica is not complete. */
-        final List<NodeInfo> nodes;
-
-        private final RestoreReplicaRequest template;
-        private long offset;
-
-        Upload(long uid, int partition, List<NodeInfo> nodes) {
-            this.nodes = new ArrayList<>(nodes);
-            this.template = RestoreReplicaRequest.newBuilder()
-                    .setTopicUid(uid)
-                    .setPartition(partition)
-                    .setSession(ThreadLocalRandom.current().nextLong())
-                    .build();
-        }
-
-        boolean all(BackupPartition partition) throws IOException {
-            return send(request(BackupStep.BACKUP_BEGIN).setPoint(partition.getPoint()))
-                    && chunks(BackupStep.BACKUP_LOG, partition, partition.getLogList())
-                    && chunks(BackupStep.BACKUP_STATE, partition, partition.getStateList())
-                    && send(request(BackupStep.BACKUP_END))
-                    && nodes.isEmpty();
-        }
-
-        private boolean chunks(BackupStep step, BackupPartition partition, List<BackupChunk> chunks)
-                throws IOException {
-            for (int i = 0; i < chunks.size() && !nodes.isEmpty(); i++) {
-                if (!pieces(step, backups.read(plan.manifest(), partition, chunks.get(i)))) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private boolean pieces(BackupStep step, ByteBuffer body) throws IOException {
-            while (body.hasRemaining()) {
-                ByteString piece = ByteString.copyFrom(body, Math.min(PIECE_BYTES, body.remaining()));
-                if (!send(request(step).setOffset(offset).setData(piece))) {
-                    return false;
-                }
-                offset += piece.size();
-                transfer.moved(piece.size());
-            }
-            return true;
-        }
-
-        private RestoreReplicaRequest.Builder request(BackupStep step) {
-            return template.toBuilder().setStep(step);
-        }
-
-        private boolean send(RestoreReplicaRequest.Builder request) {
-            List<RestoreReplicaResponse> responses = cluster.write(nodes, request.build());
-            for (int i = responses.size() - 1; i >= 0; i--) {
-                if (responses.get(i).getComplete()) {
-                    nodes.remove(i);
-                }
-            }
-            return responses.stream().noneMatch(RestoreReplicaResponse::getLost);
-        }
-    }
-}

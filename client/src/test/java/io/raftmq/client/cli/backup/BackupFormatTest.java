@@ -111,7 +111,7 @@ class BackupFormatTest {
         BackupManifest.Builder gap = backups.manifest(ID).toBuilder();
         gap.getPartitionsBuilder(0).getPointBuilder().setAppliedIndex(7);
         assertRefused(manifest, ManifestFormat.encode(gap.build()), "do not cover");
-        assertRefused(manifest, ByteBuffer.wrap(good).putInt(8, 2).array(), "format version 2");
+        assertRefused(manifest, ByteBuffer.wrap(good).putInt(8, 3).array(), "format version 3");
         assertRefused(manifest, "PK some other archive".getBytes(UTF_8), "not a RaftMQ backup");
     }
 
@@ -141,7 +141,20 @@ class BackupFormatTest {
         verify();
     }
 
-    @Test
+    @Test void anIncompleteBackupDisplacesNoLastCopyAndOlderToolsRefuseIt() throws IOException {
+BackupManifest.Builder incomplete = backups.manifest(ID).toBuilder();
+incomplete.addGapsBuilder().setTopicUid(7).setPartition(1).setReason("offline");
+List<String> ids = List.of(LATER, "20270103-000000-000-0001", "20270104-000000-000-0001");
+for (String id : ids) { store.put("backups/" + id, ManifestFormat.encode(incomplete.setId(id).build())); incomplete.clearPartitions(); }
+assertThat(ByteBuffer.wrap(store.get("backups/" + LATER, 8, 4)).getInt()).isEqualTo(2);
+assertThat(Gap.in(backups.manifest(LATER)).get(0).olderCopy()).isNotNull();
+Prune prune = new Prune(store, Clock.systemUTC());
+assertThat(prune.run(prune.plan(1)).kept()).containsExactly(ID, LATER, ids.get(2));
+write("20270105-000000-000-0001", "state");
+assertThat(prune.plan(1).kept()).hasSize(1);
+}
+
+@Test
     void pruneSparesABackupThatFinishedAfterThePlan() throws IOException {
         put(FORMAT.state(ByteString.copyFromUtf8("later state")));
         Prune prune = new Prune(store, Clock.systemUTC());

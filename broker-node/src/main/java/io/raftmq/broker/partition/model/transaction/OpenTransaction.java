@@ -29,4 +29,8 @@ public record OpenTransaction(
         int asked = checks == Integer.MAX_VALUE ? checks : checks + 1;
         return new OpenTransaction(id, group, storedAtMs, schedule, asked, nowMs + schedule.pauseAfter(asked), owner);
     }
+
+public OpenTransaction expiringAt(long timeMs) {
+CheckSchedule longer = new CheckSchedule(schedule.firstMs(), schedule.intervalMs(), schedule.maxIntervalMs(), timeMs - storedAtMs);
+return new OpenTransaction(id, group, storedAtMs, longer, checks, nextCheckMs, owner); }
 }
