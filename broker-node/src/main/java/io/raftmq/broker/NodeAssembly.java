@@ -365,7 +365,9 @@ final class NodeAssembly {
                 closing.add(new BackupHandlers(
                         hosting.services(),
                         store,
-                        storage.self(), hosting.view().disk(), hosting.view().host())),
+                        storage.self(),
+                        hosting.view().disk(),
+                        hosting.view().host())),
                 Map.of(
                         ApiKey.FORWARD,
                         new ForwardHandler(dispatcher, access),

@@ -1,142 +1,196 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.ErrorCode;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import io.raftmq.client.cli.backup.RestoreRun;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.List;
-import com.google.protobuf.ByteString;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import io.raftmq.client.wire.DiskRoom;
-import io.raftmq.client.wire.proto.BackupStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.broker.host.DiskWatch;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.backup.RestoreRun;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.DiskRoom;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.BackupStep;
+import io.raftmq.client.wire.proto.RestoreReplicaRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Consumers, stores and disks that change while a backup or restore runs. */
 @Tag("cluster")
 class BackupEdgesTest {
-private static final String MEBIBYTE = "x".repeat(1 << 20);
-private static TestCluster cluster;
-private BackupTool tool;
+    private static final String MEBIBYTE = "x".repeat(1 << 20);
+    private static TestCluster cluster;
+    private BackupTool tool;
 
-@BeforeAll static void start(@TempDir Path dir) throws Exception {
-cluster = new TestCluster(dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s")); }
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(
+                dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s"));
+    }
 
-@AfterAll static void stop() { cluster.close(); }
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
 
-@BeforeEach void connect(@TempDir Path store) throws Exception { tool = new BackupTool(cluster.node(1), store); deleteTopics(); }
+    @BeforeEach
+    void connect(@TempDir Path store) throws Exception {
+        tool = new BackupTool(cluster.node(1), store);
+        deleteTopics();
+    }
 
-@AfterEach void disconnect() { tool.close(); }
+    @AfterEach
+    void disconnect() {
+        tool.close();
+    }
 
-@Test void aTopicReturnsWithTheGroupTopicsThatWereCreatedDuringTheBackup() throws Exception {
-String early = topic("clicks", 1);
-topic("orders", 1);
-tool.backUp(false, key -> {
-if (key.startsWith(early + "0/state")) {
-topic("%DEAD%billing", 1);
-commit("billing", "orders", 0, 1);
-topic("%RETRY%audit", 1);
-commit("audit", "%DEAD%billing", 0, 1);
-topic("%RETRY%unrelated", 1);
-}});
-deleteTopics();
-assertThat(tool.run(0, "restore STORE --topic orders --yes")).contains("restored 3 topics", "holding 3 messages");
-assertThat(committed("billing", "orders", 0)).isEqualTo(1);
-assertThat(committed("audit", "%DEAD%billing", 0)).isEqualTo(1);
-assertThat(tool.bodies("%RETRY%audit", 0)).containsExactly("first");
+    @Test
+    void aTopicReturnsWithTheGroupTopicsThatWereCreatedDuringTheBackup() throws Exception {
+        String early = topic("clicks", 1);
+        topic("orders", 1);
+        tool.backUp(false, key -> {
+            if (key.startsWith(early + "0/state")) {
+                topic("%DEAD%billing", 1);
+                commit("billing", "orders", 0, 1);
+                topic("%RETRY%audit", 1);
+                commit("audit", "%DEAD%billing", 0, 1);
+                topic("%RETRY%unrelated", 1);
+            }
+        });
+        deleteTopics();
+        assertThat(tool.run(0, "restore STORE --topic orders --yes"))
+                .contains("restored 3 topics", "holding 3 messages");
+        assertThat(committed("billing", "orders", 0)).isEqualTo(1);
+        assertThat(committed("audit", "%DEAD%billing", 0)).isEqualTo(1);
+        assertThat(tool.bodies("%RETRY%audit", 0)).containsExactly("first");
 
-tool.run(0, "topic delete %DEAD%billing --yes");
-topic("%DEAD%billing", 1);
-assertThat(tool.run(1, "restore STORE --topic orders --as copy")).contains("that were in %DEAD%billing are not delivered");
-}
+        tool.run(0, "topic delete %DEAD%billing --yes");
+        topic("%DEAD%billing", 1);
+        assertThat(tool.run(1, "restore STORE --topic orders --as copy"))
+                .contains("that were in %DEAD%billing are not delivered");
+    }
 
-@Test void aRetryThatMovesToAPartitionAlreadySavedIsDeliveredAgain() throws Exception {
-String chunks = topic("%RETRY%loop", 3);
-tool.send("%RETRY%loop", 1, "second");
-commit("loop", "%RETRY%loop", 1, 1);
-tool.backUp(false, key -> {
-if (key.startsWith(chunks + "0/state")) {
-tool.send("%RETRY%loop", 0, "second");
-commit("loop", "%RETRY%loop", 1, 2);
-commit("loop", "%RETRY%loop", 2, 1);
-}});
-deleteTopics();
-tool.run(0, "restore STORE --topic %RETRY%loop --yes");
-assertThat(tool.bodies("%RETRY%loop", 0)).containsExactly("first");
-assertThat(committed("loop", "%RETRY%loop", 1)).isEqualTo(1);
-assertThat(committed("loop", "%RETRY%loop", 2)).isZero();
-}
+    @Test
+    void aRetryThatMovesToAPartitionAlreadySavedIsDeliveredAgain() throws Exception {
+        String chunks = topic("%RETRY%loop", 3);
+        tool.send("%RETRY%loop", 1, "second");
+        commit("loop", "%RETRY%loop", 1, 1);
+        tool.backUp(false, key -> {
+            if (key.startsWith(chunks + "0/state")) {
+                tool.send("%RETRY%loop", 0, "second");
+                commit("loop", "%RETRY%loop", 1, 2);
+                commit("loop", "%RETRY%loop", 2, 1);
+            }
+        });
+        deleteTopics();
+        tool.run(0, "restore STORE --topic %RETRY%loop --yes");
+        assertThat(tool.bodies("%RETRY%loop", 0)).containsExactly("first");
+        assertThat(committed("loop", "%RETRY%loop", 1)).isEqualTo(1);
+        assertThat(committed("loop", "%RETRY%loop", 2)).isZero();
+    }
 
-@Test void aFailedBackupContinuesWithinAPartitionAndAFullOneOnlyAfterAFullOne() throws Exception {
-topic("large", 1);
-for (int i = 0; i < 7; i++) { tool.send("large", 0, MEBIBYTE.repeat(3)); }
-List<String> written = new ArrayList<>();
-for (boolean full : List.of(false, true)) {
-assertThatThrownBy(() -> tool.backUp(full, key -> {
-if (key.contains("/log-1-")) { written.add(key); } else if (key.contains("/log-")) { throw new IOException("down"); }
-})).hasMessage("down");
-}
-assertThat(written).hasSize(2);
-written.clear();
-tool.backUp(true, written::add);
-assertThat(written).isNotEmpty().noneMatch(key -> key.contains("/log-1-"));
-tool.run(0, "backup verify STORE");
-assertThat(tool.store(key -> {}).list("unfinished/")).isEmpty();
-}
+    @Test
+    void aFailedBackupContinuesWithinAPartitionAndAFullOneOnlyAfterAFullOne() throws Exception {
+        topic("large", 1);
+        for (int i = 0; i < 7; i++) {
+            tool.send("large", 0, MEBIBYTE.repeat(3));
+        }
+        List<String> written = new ArrayList<>();
+        for (boolean full : List.of(false, true)) {
+            assertThatThrownBy(() -> tool.backUp(full, key -> {
+                        if (key.contains("/log-1-")) {
+                            written.add(key);
+                        } else if (key.contains("/log-")) {
+                            throw new IOException("down");
+                        }
+                    }))
+                    .hasMessage("down");
+        }
+        assertThat(written).hasSize(2);
+        written.clear();
+        tool.backUp(true, written::add);
+        assertThat(written).isNotEmpty().noneMatch(key -> key.contains("/log-1-"));
+        tool.run(0, "backup verify STORE");
+        assertThat(tool.store(key -> {}).list("unfinished/")).isEmpty();
+    }
 
-@Test void aRestoreThatWouldTrimIsRefusedByThePlanByTheRunAndByTheNode(@TempDir Path dir) throws Exception {
-try (TestCluster small = new TestCluster(dir, 1, Map.of("log.max.bytes", "128MiB")); BackupTool full = new BackupTool(small.node(1), dir.resolve("store"))) {
-full.run(0, "topic create archive --partitions 1");
-full.run(0, "topic create orders --partitions 1 --retention none");
-full.send("archive", 0, MEBIBYTE);
-full.run(0, "backup create STORE");
-full.run(0, "topic delete archive --yes");
-RestoreRun planned = full.plan("archive", List.of(), full.store(key -> {}));
-RestoreRun running = full.plan("archive", List.of(), full.store(key -> {
-full.send("orders", 0, "live");
-int used = small.node(1).view().disk().usedPercent();
-full.run(0, "config set disk.trim.percent=" + (used + 5));
-Nodes.await("no room", () -> full.calls().reports().stream().anyMatch(node -> DiskRoom.of(node) == 0));
-throw new IOException("down");
-}));
-assertThatThrownBy(running::run).hasMessage("down");
+    @Test
+    void aRestoreThatWouldTrimIsRefusedByThePlanByTheRunAndByTheNode(@TempDir Path dir) throws Exception {
+        try (TestCluster small = new TestCluster(dir, 1, Map.of("log.max.bytes", "128MiB"));
+                BackupTool full = new BackupTool(small.node(1), dir.resolve("store"))) {
+            full.run(0, "topic create archive --partitions 1");
+            full.run(0, "topic create orders --partitions 1 --retention none");
+            full.send("archive", 0, MEBIBYTE);
+            full.run(0, "backup create STORE");
+            full.run(0, "topic delete archive --yes");
+            RestoreRun planned = full.plan("archive", List.of(), full.store(key -> {}));
+            RestoreRun running = full.plan("archive", List.of(), full.store(key -> {
+                full.send("orders", 0, "live");
+                DiskWatch disk = small.node(1).view().disk();
+                for (disk.look(); disk.roomBytes() > 0; disk.look()) {
+                    full.send("orders", 0, MEBIBYTE);
+                }
+                Nodes.await("no room", () -> full.calls().reports().stream().anyMatch(node -> DiskRoom.of(node) == 0));
+                throw new IOException("down");
+            }));
+            assertThatThrownBy(running::run).hasMessage("down");
 
-RestoreReplicaRequest.Builder write = RestoreReplicaRequest.newBuilder().setTopicUid(small.node(1).api().image().topic("archive").orElseThrow().uid());
-write.getPointBuilder().setFirstIndex(1);
-assertThat(small.ask(ApiKey.RESTORE_REPLICA, write.build()).failed()).isFalse();
-write.setStep(BackupStep.BACKUP_LOG).setData(ByteString.copyFromUtf8("more"));
-assertThat(small.ask(ApiKey.RESTORE_REPLICA, write.build()).code()).isEqualTo(ErrorCode.DISK_FULL);
+            RestoreReplicaRequest.Builder write = RestoreReplicaRequest.newBuilder()
+                    .setTopicUid(small.node(1)
+                            .api()
+                            .image()
+                            .topic("archive")
+                            .orElseThrow()
+                            .uid());
+            write.getPointBuilder().setFirstIndex(1);
+            assertThat(small.ask(ApiKey.RESTORE_REPLICA, write.build()).failed())
+                    .isFalse();
+            write.setStep(BackupStep.BACKUP_LOG).setData(ByteString.copyFromUtf8("more"));
+            assertThat(small.ask(ApiKey.RESTORE_REPLICA, write.build()).code()).isEqualTo(ErrorCode.DISK_FULL);
 
-full.run(0, "topic delete archive --yes");
-assertThat(full.run(1, "restore STORE --topic archive")).contains("node 1 needs 1.0 MiB and has room for 0 B");
-assertThatThrownBy(planned::run).hasMessageContaining("does not fit");
-assertThat(full.run(0, "topic list")).doesNotContain("archive");
-assertThat(full.bodies("orders", 0)).containsExactly("live");
-}}
+            full.run(0, "topic delete archive --yes");
+            assertThat(full.run(1, "restore STORE --topic archive"))
+                    .contains("node 1 needs 1.0 MiB and has room for 0 B");
+            assertThatThrownBy(planned::run).hasMessageContaining("does not fit");
+            assertThat(full.run(0, "topic list")).doesNotContain("archive");
+            assertThat(full.client.admin().message(new TopicPartition("orders", 0), 0))
+                    .isPresent();
+        }
+    }
 
-/** With a message in each partition. Returns what the keys of its chunks begin with. */
-private String topic(String name, int partitions) throws Exception {
-long uid = cluster.createTopic(name, partitions);
-IntStream.range(0, partitions).forEach(partition -> tool.send(name, partition, "first"));
-return "chunks/" + uid + "-";
-}
+    /** With a message in each partition. Returns what the keys of its chunks begin with. */
+    private String topic(String name, int partitions) throws Exception {
+        long uid = cluster.createTopic(name, partitions);
+        IntStream.range(0, partitions).forEach(partition -> tool.send(name, partition, "first"));
+        return "chunks/" + uid + "-";
+    }
 
-private void deleteTopics() { cluster.node(1).api().image().topicUids().keySet().forEach(tool.client.admin()::deleteTopic); }
+    private void deleteTopics() {
+        cluster.node(1).api().image().topicUids().keySet().forEach(tool.client.admin()::deleteTopic);
+    }
 
-private static void commit(String group, String topic, int queue, long offset) throws IOException {
-try (ClassicMember member = new ClassicMember(cluster.node(1), "c", group, topic).join()) {
-assertThat(member.ask(15, Map.of("queueId", "" + queue, "commitOffset", "" + offset), "").code()).isZero(); } }
+    private static void commit(String group, String topic, int queue, long offset) throws IOException {
+        try (ClassicMember member = new ClassicMember(cluster.node(1), "c", group, topic).join()) {
+            assertThat(member.ask(15, Map.of("queueId", "" + queue, "commitOffset", "" + offset), "")
+                            .code())
+                    .isZero();
+        }
+    }
 
-private static long committed(String group, String topic, int queue) throws IOException {
-try (ClassicMember member = new ClassicMember(cluster.node(1), "c", group, topic)) { return member.ask(14, Map.of("queueId", "" + queue), "").number("offset"); } }
+    private static long committed(String group, String topic, int queue) throws IOException {
+        try (ClassicMember member = new ClassicMember(cluster.node(1), "c", group, topic)) {
+            return member.ask(14, Map.of("queueId", "" + queue), "").number("offset");
+        }
+    }
 }

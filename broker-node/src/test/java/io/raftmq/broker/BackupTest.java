@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,12 +30,12 @@ import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.RaftMqCli;
 import io.raftmq.client.cli.backup.BackupRun;
-import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.cli.backup.Backups;
-import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.cli.backup.RestorePlan;
 import io.raftmq.client.cli.backup.RestoreRun;
 import io.raftmq.client.cli.backup.Transfer;
+import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupPoint;
 import io.raftmq.client.wire.proto.BackupStep;
@@ -51,6 +50,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -213,7 +213,8 @@ class BackupTest {
             assertThat(target.admin().listUsers()).isEmpty();
             Files.write(chunk, good);
 
-            assertThat(target.run("restore " + store + " --yes").ok()).contains("signing secret", "1 dead letter, 1 open transaction", "expiring: 0 messages");
+            assertThat(target.run("restore " + store + " --yes").ok())
+                    .contains("signing secret", "1 dead letter, 1 open transaction", "expiring: 0 messages");
             Admin restored = target.admin();
             assertThat(restored.describeTopic("orders").orElseThrow().settings())
                     .isEqualTo(admin.describeTopic("orders").orElseThrow().settings());
@@ -237,8 +238,13 @@ class BackupTest {
             assertThat(restored.timers(new TopicPartition("orders", 0), null, 10))
                     .hasSize(1);
             Instant expiry = admin.openTransactions("orders", "shop", 1).get(0).expires();
-Nodes.await("a later timeout", () -> restored.openTransactions("orders", "shop", 1).get(0).expires().isAfter(expiry));
-restored.resolveTransaction(
+            Nodes.await(
+                    "a later timeout",
+                    () -> restored.openTransactions("orders", "shop", 1)
+                            .get(0)
+                            .expires()
+                            .isAfter(expiry));
+            restored.resolveTransaction(
                     restored.openTransactions("orders", "shop", 10).get(0).id(), TransactionDecision.COMMIT);
             try (SimpleConsumer consumer = shared(target)) {
                 MessageView next = receive(consumer);
@@ -316,7 +322,10 @@ restored.resolveTransaction(
         Backups backups = new Backups(failing);
         for (String name : List.of("abandoned", "continued")) {
             RestorePlan plan = RestorePlan.of(
-                    new Backups(new DirectoryStore(dir)), backups.manifest(null), calls, new RestorePlan.Options("flaky", List.of(), name, null, null, false, false, false));
+                    new Backups(new DirectoryStore(dir)),
+                    backups.manifest(null),
+                    calls,
+                    new RestorePlan.Options("flaky", List.of(), name, null, null, false, false, false));
             assertThatThrownBy(new RestoreRun(calls, backups, plan, transfer)::run)
                     .hasMessage("the store failed");
         }
@@ -361,7 +370,9 @@ restored.resolveTransaction(
 
         calls.endQuietly(topic, request.clone().setStep(BackupStep.BACKUP_END).build());
         Nodes.await("trimmed", () -> replica.firstIndex() > point.getAppliedIndex());
-        assertThat(calls.read(topic, request.build()).getLost()).isTrue();
+        // The first index moves before the log is cut.
+        Nodes.await(
+                "the entries are gone", () -> calls.read(topic, request.build()).getLost());
         calls.endQuietly(topic, request.setStep(BackupStep.BACKUP_END).build());
     }
 

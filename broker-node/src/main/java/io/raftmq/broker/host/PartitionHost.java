@@ -164,11 +164,19 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     }
 
     /** Stops a replica that the metadata shows as being restored, which also keeps it from starting again. */
-public CompletableFuture<Void> stopForRestore(GroupId id, boolean givenUp) {
-return CompletableFuture.runAsync(() -> { stop(id); notStarted.add(id); if (givenUp) { quarantine.end(id); } }, thread);
-}
+    public CompletableFuture<Void> stopForRestore(GroupId id, boolean givenUp) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    stop(id);
+                    notStarted.add(id);
+                    if (givenUp) {
+                        quarantine.end(id);
+                    }
+                },
+                thread);
+    }
 
-/** Replicas that are out of action, corrupt or failed, and why. */
+    /** Replicas that are out of action, corrupt or failed, and why. */
     public Map<GroupId, String> quarantined() {
         return quarantine.reasons();
     }
@@ -336,8 +344,8 @@ return CompletableFuture.runAsync(() -> { stop(id); notStarted.add(id); if (give
         return partition.belongsTo(self)
                 && !quarantine.holds(id)
                 && now.topic(id.topicUid())
-                        .filter(topic ->
-                                !topic.isRestoring(id.partition()) && !runsAs(id, topic.config().syncBeforeAck()))
+                        .filter(topic -> !topic.isRestoring(id.partition())
+                                && !runsAs(id, topic.config().syncBeforeAck()))
                         .isPresent();
     }
 

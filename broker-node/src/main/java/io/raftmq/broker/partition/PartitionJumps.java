@@ -1,11 +1,11 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.format.RestoreRecord;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.format.RestoreRecord;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For a partition that continues from an earlier point of its history, after a recovery or a restore: skips the numbers that the
@@ -28,17 +28,21 @@ public final class PartitionJumps {
     }
 
     /**
- * As {@link #entry}, for a restored partition.
- *
- * @param pausedMs the time of the backup; 0 if deadlines do not pause
- * @param rewind where classic groups resume at the latest; null if they stay
- */
-public static ByteBuffer entryAfterRestore(long pausedMs, @Nullable Map<String, Long> rewind) {
+     * As {@link #entry}, for a restored partition.
+     *
+     * @param pausedMs the time of the backup; 0 if deadlines do not pause
+     * @param rewind where classic groups resume at the latest; null if they stay
+     */
+    public static ByteBuffer entryAfterRestore(long pausedMs, @Nullable Map<String, Long> rewind) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         entry.add(new PartitionRecord.ForgetAllProducers());
-if (pausedMs > 0) { entry.add(new RestoreRecord.PauseDeadlines(pausedMs)); }
-if (rewind != null) { entry.add(new RestoreRecord.RewindClassic(rewind)); }
+        if (pausedMs > 0) {
+            entry.add(new RestoreRecord.PauseDeadlines(pausedMs));
+        }
+        if (rewind != null) {
+            entry.add(new RestoreRecord.RewindClassic(rewind));
+        }
         return entry.build();
     }
 }

@@ -1,66 +1,83 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.format.StateValues;
-import java.nio.BufferUnderflowException;
-import io.raftmq.broker.partition.state.PartitionHead;
-import io.raftmq.client.wire.proto.RestoreSurvey;
-import io.raftmq.store.StateReader;
-import io.raftmq.broker.partition.format.KeyTableLayout;
-import io.raftmq.client.wire.proto.RestoreSurveyRequest;
-import io.raftmq.broker.partition.model.QueueEntry;
-import io.raftmq.broker.partition.model.Pauses;
-import io.raftmq.client.wire.BatchTraits;
-import io.raftmq.broker.partition.format.TransactionValues;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
-import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.format.KeyTableLayout;
 import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.StateValues;
+import io.raftmq.broker.partition.format.TransactionValues;
+import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.Pauses;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.state.PartitionHead;
+import io.raftmq.client.wire.BatchTraits;
+import io.raftmq.client.wire.proto.RestoreSurvey;
+import io.raftmq.client.wire.proto.RestoreSurveyRequest;
+import io.raftmq.store.StateReader;
+import java.nio.BufferUnderflowException;
 
 /** What a restore needs to know of a stored state that no replica has loaded. */
 public final class StateSurvey {
-private StateSurvey() {}
+    private StateSurvey() {}
 
-/** Whether the partition has ever queued a message, or holds one. */
-public static boolean hasMessages(StateReader state) {
-byte[] value = state.get(StateKeys.head());
-PartitionHead head = value == null ? null : PartitionHead.decode(value);
-return head != null && head.endOffset() + head.held().timed() + head.held().half() > 0;
-}
+    /** Whether the partition has ever queued a message, or holds one. */
+    public static boolean hasMessages(StateReader state) {
+        byte[] value = state.get(StateKeys.head());
+        PartitionHead head = value == null ? null : PartitionHead.decode(value);
+        return head != null
+                && head.endOffset() + head.held().timed() + head.held().half() > 0;
+    }
 
-/** Adds what these rows hold, and what of it would expire if the partition opened now. */
-public static RestoreSurvey count(RestoreSurveyRequest rows, long nowMs) {
-RestoreSurvey.Builder sum = rows.getBefore().toBuilder();
-try {
-for (int i = 0; i < rows.getKeysCount(); i++) { count(rows.getKeys(i).toByteArray(), rows.getValues(i).toByteArray(), rows, nowMs, sum); }
-} catch (UnreadableEntryException | IndexOutOfBoundsException | BufferUnderflowException e) {
-throw new IllegalArgumentException("the backup's state cannot be read: " + e.getMessage(), e); }
-return sum.build();
-}
+    /** Adds what these rows hold, and what of it would expire if the partition opened now. */
+    public static RestoreSurvey count(RestoreSurveyRequest rows, long nowMs) {
+        RestoreSurvey.Builder sum = rows.getBefore().toBuilder();
+        try {
+            for (int i = 0; i < rows.getKeysCount(); i++) {
+                count(rows.getKeys(i).toByteArray(), rows.getValues(i).toByteArray(), rows, nowMs, sum);
+            }
+        } catch (UnreadableEntryException | IndexOutOfBoundsException | BufferUnderflowException e) {
+            throw new IllegalArgumentException("the backup's state cannot be read: " + e.getMessage(), e);
+        }
+        return sum.build();
+    }
 
-private static void count(byte[] key, byte[] value, RestoreSurveyRequest terms, long nowMs, RestoreSurvey.Builder sum) {
-if (isLike(key, StateKeys.head())) {
-Pauses earlier = PartitionHead.decode(value).pauses();
-Pauses pauses = terms.getPausesDeadlines() ? earlier.pausedAt(terms.getTimeMs()) : earlier;
-sum.setRetentionCutoffMs(terms.getRetentionMs() < 0 ? 0 : pauses.cutoff(nowMs, terms.getRetentionMs()));
-} else if (isLike(key, StateKeys.queue(0))) {
-QueueEntry batch = StateValues.queueEntry(StateKeys.longOf(key), value);
-sum.setMessages(sum.getMessages() + batch.count());
-if (batch.storeTimeMs() <= sum.getRetentionCutoffMs()) { sum.setBeyondRetention(sum.getBeyondRetention() + batch.count()); }
-} else if (isLike(key, StateKeys.group(0))) {
-sum.addGroups(StateValues.group(StateKeys.groupOf(key), value).name());
-} else if (isLike(key, StateKeys.traits(0))) {
-// The store time is in another row; it is no later than the backup.
-long expired = BatchTraits.decodeAll(value).stream().filter(message -> message.hasTtl() && message.ttlMs() <= nowMs - terms.getTimeMs()).count();
-sum.setBeyondTimeToLive(sum.getBeyondTimeToLive() + expired);
-} else if (isLike(key, TransactionValues.openKey(0))) {
-sum.setTransactions(sum.getTransactions() + 1);
-if (!terms.getPausesDeadlines() && TransactionValues.open(StateKeys.longOf(key), value).expiresAtMs() <= nowMs) { sum.setExpiredTransactions(sum.getExpiredTransactions() + 1); }
-} else if (DeadLetterLayout.isLetter(key)) {
-sum.setDeadLetters(sum.getDeadLetters() + 1);
-} else {
-long forgetAtMs = Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
-if (forgetAtMs > terms.getTimeMs() && forgetAtMs <= nowMs) { sum.setExpiredKeys(sum.getExpiredKeys() + 1); }
-sum.setDone(KeyTableLayout.DEDUPE.precedes(key));
-}}
+    private static void count(
+            byte[] key, byte[] value, RestoreSurveyRequest terms, long nowMs, RestoreSurvey.Builder sum) {
+        if (isLike(key, StateKeys.head())) {
+            Pauses earlier = PartitionHead.decode(value).pauses();
+            Pauses pauses = terms.getPausesDeadlines() ? earlier.pausedAt(terms.getTimeMs()) : earlier;
+            sum.setRetentionCutoffMs(terms.getRetentionMs() < 0 ? 0 : pauses.cutoff(nowMs, terms.getRetentionMs()));
+        } else if (isLike(key, StateKeys.queue(0))) {
+            QueueEntry batch = StateValues.queueEntry(StateKeys.longOf(key), value);
+            sum.setMessages(sum.getMessages() + batch.count());
+            if (batch.storeTimeMs() <= sum.getRetentionCutoffMs()) {
+                sum.setBeyondRetention(sum.getBeyondRetention() + batch.count());
+            }
+        } else if (isLike(key, StateKeys.group(0))) {
+            sum.addGroups(StateValues.group(StateKeys.groupOf(key), value).name());
+        } else if (isLike(key, StateKeys.traits(0))) {
+            // The store time is in another row; it is no later than the backup.
+            long expired = BatchTraits.decodeAll(value).stream()
+                    .filter(message -> message.hasTtl() && message.ttlMs() <= nowMs - terms.getTimeMs())
+                    .count();
+            sum.setBeyondTimeToLive(sum.getBeyondTimeToLive() + expired);
+        } else if (isLike(key, TransactionValues.openKey(0))) {
+            sum.setTransactions(sum.getTransactions() + 1);
+            if (!terms.getPausesDeadlines()
+                    && TransactionValues.open(StateKeys.longOf(key), value).expiresAtMs() <= nowMs) {
+                sum.setExpiredTransactions(sum.getExpiredTransactions() + 1);
+            }
+        } else if (DeadLetterLayout.isLetter(key)) {
+            sum.setDeadLetters(sum.getDeadLetters() + 1);
+        } else {
+            long forgetAtMs = Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
+            if (forgetAtMs > terms.getTimeMs() && forgetAtMs <= nowMs) {
+                sum.setExpiredKeys(sum.getExpiredKeys() + 1);
+            }
+            sum.setDone(KeyTableLayout.DEDUPE.precedes(key));
+        }
+    }
 
-private static boolean isLike(byte[] key, byte[] sample) { return key[0] == sample[0]; }
+    private static boolean isLike(byte[] key, byte[] sample) {
+        return key[0] == sample[0];
+    }
 }

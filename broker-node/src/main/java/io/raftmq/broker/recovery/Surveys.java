@@ -122,8 +122,9 @@ final class Surveys {
                     .setPartition(partition.id().partition())
                     .setTopic(
                             image.topic(partition.id().topicUid()).orElseThrow().name())
-                    .setRestoring(
-                            image.topic(partition.id().topicUid()).orElseThrow().isOnlyInBackup(partition.id().partition()))
+                    .setRestoring(image.topic(partition.id().topicUid())
+                            .orElseThrow()
+                            .isOnlyInBackup(partition.id().partition()))
                     .setTerm(partition.term())
                     .setOffline(partition.isOffline());
             partition.goal().forEach(replica -> placement.addNodes(replica.node()));

@@ -110,7 +110,9 @@ final class ApiRules {
                 Who.ADMINISTRATOR,
                 ApiKey.BACKUP_METADATA,
                 ApiKey.BACKUP_PARTITION,
-                ApiKey.RESTORE_METADATA, ApiKey.RESTORE_SURVEY, ApiKey.RESTORE_PREPARE,
+                ApiKey.RESTORE_METADATA,
+                ApiKey.RESTORE_SURVEY,
+                ApiKey.RESTORE_PREPARE,
                 ApiKey.RESTORE_REPLICA);
         rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS, ApiKey.BACKUP_USERS);
         rule(

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition;
 
-import java.util.Map;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.CheckedBatch;
@@ -45,6 +44,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -91,7 +91,10 @@ final class RandomPartitionLog {
         commit(Integer.MAX_VALUE);
         p.machine.stopLeading();
         p.term += PartitionJumps.TERMS;
-        append(PartitionJumps.entryAfterRestore(p.now, Map.of())); p.leaderChange(); p.leader.decideOverdue(p.now); commit(Integer.MAX_VALUE);
+        append(PartitionJumps.entryAfterRestore(p.now, Map.of()));
+        p.leaderChange();
+        p.leader.decideOverdue(p.now);
+        commit(Integer.MAX_VALUE);
     }
 
     /** Waiting retries spill once a group has half of {@code maxRuns} in memory. */

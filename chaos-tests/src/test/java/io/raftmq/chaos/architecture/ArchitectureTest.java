@@ -75,8 +75,9 @@ final class ArchitectureTest {
             .resideOutsideOfPackages(ours(
                     "broker.http..", "broker.inprocess..", "broker.rest..", "broker.console..", "broker.migrate.."))
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("io.raftmq.client..").and(not(resideInAPackage("io.raftmq.client.wire.."))).and(not(resideInAPackage("io.raftmq.client.objectstore"))));
+            .dependOnClassesThat(resideInAPackage("io.raftmq.client..")
+                    .and(not(resideInAPackage("io.raftmq.client.wire..")))
+                    .and(not(resideInAPackage("io.raftmq.client.objectstore"))));
 
     @ArchTest
     static final ArchRule THE_HTTP_SERVER_USES_ONLY_THE_CLIENTS_PUBLIC_API = noClasses()
@@ -124,7 +125,8 @@ final class ArchitectureTest {
     static final ArchRule CLIENT_LAYERS = CompositeArchRule.of(
                     layers("client.", "consumer..", "routing..", "net..", "wire.."))
             .and(layers("client.", "producer..", "routing..", "net..", "wire.."))
-            .and(forbid("client.wire..", "client")).and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
+            .and(forbid("client.wire..", "client"))
+            .and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
             .and(classes()
                     .that()
                     .resideInAPackage("io.raftmq.client")

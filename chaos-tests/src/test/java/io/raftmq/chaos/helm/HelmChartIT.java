@@ -54,7 +54,9 @@ class HelmChartIT {
     void theApiServerAdmitsTheChartAndAnUpgradeKeepsItsSecrets() throws Exception {
         shell = controlPlane.namespace("admission");
         shell.create(customResource("ServiceMonitor") + "---\n" + customResource("PrometheusRule"));
-        Files.writeString(shell.directory().resolve("values.yaml"), example("Install") + example("Clients outside") + example("Backups"));
+        Files.writeString(
+                shell.directory().resolve("values.yaml"),
+                example("Install") + example("Clients outside") + example("Backups"));
         run(commands("Install").get(0));
 
         // No pod is ready, so only a parallel start creates all three. The namespace admits only restricted pods.
@@ -65,9 +67,12 @@ class HelmChartIT {
                 "the disruption budget to cover the nodes",
                 () -> shell.get("pdb raftmq").at("/status/expectedPods").asInt() == 3);
         JsonNode node = shell.get("pod raftmq-3");
-assertThat(node.at("/spec/serviceAccountName").asText()).isEqualTo("raftmq");
-assertThat(shell.get("serviceaccount raftmq").at("/metadata/annotations").toString()).contains("role/raftmq-backup");
-isRefused("serviceAccount.create=false", "needs serviceAccount.create=true");
+        assertThat(node.at("/spec/serviceAccountName").asText()).isEqualTo("raftmq");
+        assertThat(shell.get("serviceaccount raftmq")
+                        .at("/metadata/annotations")
+                        .toString())
+                .contains("role/raftmq-backup");
+        isRefused("serviceAccount.create=false", "needs serviceAccount.create=true");
         assertThat(LocalPods.named(node.at("/spec/containers/0/env"), "NODE_JVM_OPTS")
                         .get("value")
                         .asText())

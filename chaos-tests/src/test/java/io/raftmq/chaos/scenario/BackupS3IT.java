@@ -1,12 +1,8 @@
 package io.raftmq.chaos.scenario;
 
-import io.raftmq.client.objectstore.AccessKeys;
-import java.time.Instant;
-import io.raftmq.client.objectstore.S3Address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
@@ -14,12 +10,15 @@ import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.objectstore.AccessKeys;
 import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.S3Address;
 import io.raftmq.client.objectstore.S3Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +62,13 @@ class BackupS3IT {
         try (cluster) {
             cluster.start();
             String at = "--bootstrap=" + cluster.bootstrap();
-            ObjectStore store = new S3Store(S3Address.of(STORE, endpoint, "auto"), "us-east-1", () -> new AccessKeys(KEYS.get(0), KEYS.get(1), "", Instant.MAX), PATIENCE);
+            ObjectStore store = new S3Store(
+                    S3Address.of(STORE, endpoint, "auto"),
+                    "us-east-1",
+                    () -> new AccessKeys(KEYS.get(0), KEYS.get(1), "", Instant.MAX),
+                    PATIENCE);
             store.put("probe", new byte[] {1, 2, 3, 4}); // retried until SeaweedFS is up; creates the bucket
-assertThat(store.get("probe", 1, 2)).containsExactly(2, 3);
+            assertThat(store.get("probe", 1, 2)).containsExactly(2, 3);
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
                     Producer producer =
                             client.producer(ProducerOptions.builder().build())) {
@@ -105,8 +108,6 @@ assertThat(store.get("probe", 1, 2)).containsExactly(2, 3);
             weed.destroyForcibly().waitFor();
         }
     }
-
-    
 
     private Process startSeaweed(int base) throws IOException {
         Path data = Files.createDirectory(dir.resolve("weed"));

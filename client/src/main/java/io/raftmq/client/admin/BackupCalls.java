@@ -1,22 +1,10 @@
 package io.raftmq.client.admin;
 
-import io.raftmq.client.wire.proto.RestoreSurveyRequest;
-import io.raftmq.client.wire.proto.DescribeConfigRequest;
-import java.util.Objects;
-import io.raftmq.client.wire.proto.RestorePrepareResponse;
-import io.raftmq.client.wire.proto.RestoreSurvey;
-import io.raftmq.client.wire.proto.DescribeConfigResponse;
-import io.raftmq.client.doctor.NodeFacts;
-import java.util.function.Supplier;
-import io.raftmq.client.wire.proto.DeleteTopicResponse;
-import java.util.Optional;
-import io.raftmq.client.wire.proto.DeleteTopicRequest;
-import io.raftmq.client.wire.proto.NodeReport;
-import io.raftmq.client.wire.proto.RestorePartition;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.doctor.NodeFacts;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.Endpoint;
 import io.raftmq.client.net.Reply;
@@ -32,30 +20,44 @@ import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupPartitionResponse;
 import io.raftmq.client.wire.proto.BackupTopic;
+import io.raftmq.client.wire.proto.DeleteTopicRequest;
+import io.raftmq.client.wire.proto.DeleteTopicResponse;
+import io.raftmq.client.wire.proto.DescribeConfigRequest;
+import io.raftmq.client.wire.proto.DescribeConfigResponse;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataResponse;
+import io.raftmq.client.wire.proto.RestorePartition;
+import io.raftmq.client.wire.proto.RestorePrepareResponse;
 import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import io.raftmq.client.wire.proto.RestoreReplicaResponse;
+import io.raftmq.client.wire.proto.RestoreSurvey;
+import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The requests of backup and restore, for the command line. Each blocks, and is retried for the admin timeout. Thread-safe. */
 public final class BackupCalls {
     private static final long RETRY_MS = 200;
 
     private final ClusterCalls cluster;
-    private final LeaderCalls leaders; private final Supplier<ClusterSurvey> surveys;
+    private final LeaderCalls leaders;
+    private final Supplier<ClusterSurvey> surveys;
     private final Duration patience;
 
-    BackupCalls(ClusterCalls cluster, LeaderCalls leaders, Supplier<ClusterSurvey> surveys, Duration patience) { this.surveys = surveys;
+    BackupCalls(ClusterCalls cluster, LeaderCalls leaders, Supplier<ClusterSurvey> surveys, Duration patience) {
+        this.surveys = surveys;
         this.cluster = cluster;
         this.leaders = leaders;
         this.patience = patience;
@@ -111,59 +113,91 @@ public final class BackupCalls {
     }
 
     /** Sends the request to these nodes in parallel, and returns their responses in the same order. */
-    public List<RestoreReplicaResponse> write(List<NodeInfo> nodes, RestoreReplicaRequest request) { return callNodes(nodes, ApiKey.RESTORE_REPLICA, request, RestoreReplicaResponse.parser()); }
+    public List<RestoreReplicaResponse> write(List<NodeInfo> nodes, RestoreReplicaRequest request) {
+        return callNodes(nodes, ApiKey.RESTORE_REPLICA, request, RestoreReplicaResponse.parser());
+    }
 
-/** As {@link #write}. */
-public List<RestorePrepareResponse> prepare(List<NodeInfo> nodes, RestorePartition request) { return callNodes(nodes, ApiKey.RESTORE_PREPARE, request, RestorePrepareResponse.parser()); }
+    /** As {@link #write}. */
+    public List<RestorePrepareResponse> prepare(List<NodeInfo> nodes, RestorePartition request) {
+        return callNodes(nodes, ApiKey.RESTORE_PREPARE, request, RestorePrepareResponse.parser());
+    }
 
-/** Empty if the node is of 0.2.0. */
-public Optional<RestoreSurvey> survey(RestoreSurveyRequest request) {
-try { return Optional.of(call(ApiKey.RESTORE_SURVEY, request, RestoreSurvey.parser()));
-} catch (RaftMqException e) { if (e.code() == FailureCode.UNKNOWN_API) { return Optional.empty(); } throw e; }
-}
+    /** Empty if the node is of 0.2.0. */
+    public Optional<RestoreSurvey> survey(RestoreSurveyRequest request) {
+        try {
+            return Optional.of(call(ApiKey.RESTORE_SURVEY, request, RestoreSurvey.parser()));
+        } catch (RaftMqException e) {
+            if (e.code() == FailureCode.UNKNOWN_API) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 
-public void delete(TopicInfo topic) { call(ApiKey.DELETE_TOPIC, DeleteTopicRequest.newBuilder().setName(topic.getName()).setUid(topic.getUid()).build(), DeleteTopicResponse.parser()); }
+    public void delete(TopicInfo topic) {
+        call(
+                ApiKey.DELETE_TOPIC,
+                DeleteTopicRequest.newBuilder()
+                        .setName(topic.getName())
+                        .setUid(topic.getUid())
+                        .build(),
+                DeleteTopicResponse.parser());
+    }
 
-/** Of the nodes that respond. */
-public List<NodeReport> reports() { return surveys.get().facts().values().stream().map(NodeFacts::report).filter(Objects::nonNull).toList(); }
+    /** Of the nodes that respond. */
+    public List<NodeReport> reports() {
+        return surveys.get().facts().values().stream()
+                .map(NodeFacts::report)
+                .filter(Objects::nonNull)
+                .toList();
+    }
 
-public int trimPercent(int nodeId) {
-List<NodeInfo> node = nodes().stream().filter(each -> each.getId() == nodeId).toList();
-DescribeConfigRequest request = DescribeConfigRequest.newBuilder().setNodeId(nodeId).build();
-return callNodes(node, ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser()).stream().flatMap(config -> config.getEntriesList().stream())
-.filter(entry -> entry.getKey().equals("disk.trim.percent")).mapToInt(entry -> Integer.parseInt(entry.getValue())).min().orElse(100);
-}
+    public int trimPercent(int nodeId) {
+        List<NodeInfo> node =
+                nodes().stream().filter(each -> each.getId() == nodeId).toList();
+        DescribeConfigRequest request =
+                DescribeConfigRequest.newBuilder().setNodeId(nodeId).build();
+        return callNodes(node, ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser()).stream()
+                .flatMap(config -> config.getEntriesList().stream())
+                .filter(entry -> entry.getKey().equals("disk.trim.percent"))
+                .mapToInt(entry -> Integer.parseInt(entry.getValue()))
+                .min()
+                .orElse(100);
+    }
 
-public Duration timeout() { return patience; }
+    public Duration timeout() {
+        return patience;
+    }
 
-public void awaitLeader(TopicInfo topic, int partition) {
-            DescribePartitionRequest request = DescribePartitionRequest.newBuilder()
-                    .setTopicUid(topic.getUid())
-                    .setPartition(partition)
-                    .build();
-            Blocking.await(leaders.call(new LeaderCalls.Ask<>(
-                    topic.getName(),
-                    tie(topic.getUid()),
-                    partition,
-                    ApiKey.DESCRIBE_PARTITION,
-                    uid -> request,
-                    DescribePartitionResponse.parser(),
-                    Duration.ZERO,
-                    patience,
-                    () -> true))); }
+    public void awaitLeader(TopicInfo topic, int partition) {
+        DescribePartitionRequest request = DescribePartitionRequest.newBuilder()
+                .setTopicUid(topic.getUid())
+                .setPartition(partition)
+                .build();
+        Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+                topic.getName(),
+                tie(topic.getUid()),
+                partition,
+                ApiKey.DESCRIBE_PARTITION,
+                uid -> request,
+                DescribePartitionResponse.parser(),
+                Duration.ZERO,
+                patience,
+                () -> true)));
+    }
 
     private <T> List<T> callNodes(List<NodeInfo> nodes, ApiKey api, MessageLite request, Parser<T> parser) {
-long deadline = System.nanoTime() + patience.toNanos();
-List<CompletableFuture<T>> responses = nodes.stream().map(node -> callNode(node, api, request, parser, deadline)).toList();
-return responses.stream().map(Blocking::await).toList();
-}
+        long deadline = System.nanoTime() + patience.toNanos();
+        List<CompletableFuture<T>> responses = nodes.stream()
+                .map(node -> callNode(node, api, request, parser, deadline))
+                .toList();
+        return responses.stream().map(Blocking::await).toList();
+    }
 
-private <T> CompletableFuture<T> callNode(NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser, long deadline) {
+    private <T> CompletableFuture<T> callNode(
+            NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser, long deadline) {
         Endpoint address = new Endpoint(node.getHost(), node.getPort());
-        return cluster.callNode(
-                        node.getId(),
-                        address, api, request, parser,
-                        patience)
+        return cluster.callNode(node.getId(), address, api, request, parser, patience)
                 .exceptionallyComposeAsync(
                         thrown -> RequestException.of(thrown).retry() == ErrorCode.Retry.NEVER
                                         || System.nanoTime() - deadline > 0

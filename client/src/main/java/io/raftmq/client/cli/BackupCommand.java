@@ -1,17 +1,17 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.cli.backup.Gap;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.backup.BackupRun;
-import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.cli.backup.Backups;
-import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.cli.backup.Gap;
 import io.raftmq.client.cli.backup.Prune;
 import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.text.Counts;
@@ -46,7 +46,9 @@ final class BackupCommand {
         this.root = root;
     }
 
-    @Command(description = "Takes a backup. Copies only the messages that the store lacks." + " Exits with an error status if a partition could not be saved.")
+    @Command(
+            description = "Takes a backup. Copies only the messages that the store lacks."
+                    + " Exits with an error status if a partition could not be saved.")
     int create(
             @Mixin StoreOptions store,
             @Mixin TransferOptions transfer,
@@ -64,7 +66,10 @@ final class BackupCommand {
             root.print(Shown.of(
                     "created " + summary(result.manifest()) + ", of which " + Transfer.size(result.writtenBytes())
                             + " are new",
-                    json)); requireComplete(result.manifest()); } return ExitCodes.OK;
+                    json));
+            requireComplete(result.manifest());
+        }
+        return ExitCodes.OK;
     }
 
     @Command(
@@ -83,7 +88,8 @@ final class BackupCommand {
                         Instant.ofEpochMilli(manifest.getFinishedMs()),
                         manifest.getCluster().getId(),
                         manifest.getTopicsCount(),
-                        Transfer.size(Backups.bytes(manifest.getPartitionsList())), manifest.getGapsCount() == 0 ? "complete" : "incomplete");
+                        Transfer.size(Backups.bytes(manifest.getPartitionsList())),
+                        manifest.getGapsCount() == 0 ? "complete" : "incomplete");
                 rows.add(json(manifest));
             } catch (BadBackupException e) {
                 root.warn(String.valueOf(e.getMessage()));
@@ -94,7 +100,8 @@ final class BackupCommand {
         return exit;
     }
 
-    @Command(description = "Reads and checks every chunk of a backup. Needs no cluster. Fails for an incomplete backup.")
+    @Command(
+            description = "Reads and checks every chunk of a backup. Needs no cluster. Fails for an incomplete backup.")
     int verify(
             @Mixin StoreOptions store,
             @Mixin TransferOptions transfer,
@@ -104,7 +111,8 @@ final class BackupCommand {
         Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
         backups.verify(manifest, manifest.getPartitionsList(), transfer.start(root));
-        root.print(Shown.of("verified " + summary(manifest), json(manifest))); requireComplete(manifest);
+        root.print(Shown.of("verified " + summary(manifest), json(manifest)));
+        requireComplete(manifest);
         return ExitCodes.OK;
     }
 
@@ -113,7 +121,11 @@ final class BackupCommand {
                     "Deletes all but the newest backups, and the chunks that these do not need. Needs no cluster.")
     int prune(
             @Mixin StoreOptions store,
-            @Option(names = "--keep", paramLabel = "N", required = true, description = "How many backups to keep. The newest complete one is always kept")
+            @Option(
+                            names = "--keep",
+                            paramLabel = "N",
+                            required = true,
+                            description = "How many backups to keep. The newest complete one is always kept")
                     int keep,
             @Mixin PlanConfirmation confirmation)
             throws IOException {
@@ -129,10 +141,12 @@ final class BackupCommand {
     }
 
     private static void requireComplete(BackupManifest manifest) throws IOException {
-if (manifest.getGapsCount() > 0) { throw new IOException(Gap.summary(manifest, Gap.in(manifest)) + ". All other partitions are saved"); }
-}
+        if (manifest.getGapsCount() > 0) {
+            throw new IOException(Gap.summary(manifest, Gap.in(manifest)) + ". All other partitions are saved");
+        }
+    }
 
-private static Shown shown(Prune.Plan plan, boolean done) {
+    private static Shown shown(Prune.Plan plan, boolean done) {
         String text =
                 (done ? "deleted " : "to delete: ") + Counts.of(plan.backups().size(), "backup") + " and "
                         + Counts.of(plan.chunks(), "chunk") + " of " + Transfer.size(plan.bytes()) + "; "
@@ -155,23 +169,42 @@ private static Shown shown(Prune.Plan plan, boolean done) {
     }
 
     private static String summary(BackupManifest manifest) {
-        return (manifest.getGapsCount() == 0 ? "backup " : "incomplete backup ") + manifest.getId() + ": " + Counts.of(manifest.getTopicsCount(), "topic") + ", "
+        return (manifest.getGapsCount() == 0 ? "backup " : "incomplete backup ") + manifest.getId() + ": "
+                + Counts.of(manifest.getTopicsCount(), "topic") + ", "
                 + Transfer.size(Backups.bytes(manifest.getPartitionsList()));
     }
 
     private static Map<String, @Nullable Object> json(BackupManifest manifest) {
         return Json.map(
-                "id", manifest.getId(),
-                "clusterId", manifest.getCluster().getId(),
-                "started", Instant.ofEpochMilli(manifest.getStartedMs()),
-                "finished", Instant.ofEpochMilli(manifest.getFinishedMs()),
+                "id",
+                manifest.getId(),
+                "clusterId",
+                manifest.getCluster().getId(),
+                "started",
+                Instant.ofEpochMilli(manifest.getStartedMs()),
+                "finished",
+                Instant.ofEpochMilli(manifest.getFinishedMs()),
                 "topics",
-                        manifest.getTopicsList().stream()
-                                .map(BackupTopic::getName)
-                                .toList(),
-                "users", manifest.getUsersCount(), "complete", manifest.getGapsCount() == 0, "gaps", Gap.in(manifest).stream().map(BackupCommand::json).toList(),
-                "bytes", Backups.bytes(manifest.getPartitionsList()));
+                manifest.getTopicsList().stream().map(BackupTopic::getName).toList(),
+                "users",
+                manifest.getUsersCount(),
+                "complete",
+                manifest.getGapsCount() == 0,
+                "gaps",
+                Gap.in(manifest).stream().map(BackupCommand::json).toList(),
+                "bytes",
+                Backups.bytes(manifest.getPartitionsList()));
     }
 
-private static Map<String, @Nullable Object> json(Gap gap) { return Json.map("topic", gap.topic(), "partition", gap.partition(), "reason", gap.reason(), "olderCopy", gap.olderCopy()); }
+    private static Map<String, @Nullable Object> json(Gap gap) {
+        return Json.map(
+                "topic",
+                gap.topic(),
+                "partition",
+                gap.partition(),
+                "reason",
+                gap.reason(),
+                "olderCopy",
+                gap.olderCopy());
+    }
 }

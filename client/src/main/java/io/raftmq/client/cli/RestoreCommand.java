@@ -9,18 +9,13 @@ import io.raftmq.client.cli.backup.RestoreRun;
 import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
-import io.raftmq.client.cli.support.Table;
-import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.wire.proto.BackupManifest;
-import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +33,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  raftmq restore /backups/raftmq",
             "  raftmq restore /backups/raftmq --topic orders --as orders-restored",
-"  raftmq restore /backups/raftmq --topic orders --partition 2"
+            "  raftmq restore /backups/raftmq --topic orders --partition 2"
         })
 final class RestoreCommand implements Callable<Integer> {
     private final RootCommand root;
@@ -76,14 +71,23 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--skip-users", description = "Do not restore users")
     private boolean skipUsers;
 
-@Option(names = "--partition", paramLabel = "N", split = ",", description = "With --topic: only these partitions. Without --as they return to the topic, and must be offline or empty")
-private List<Integer> partitions = new ArrayList<>();
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            split = ",",
+            description =
+                    "With --topic: only these partitions. Without --as they return to the topic, and must be offline or empty")
+    private List<Integer> partitions = new ArrayList<>();
 
-@Option(names = "--erase-unusable", description = "With --partition: erase copies that are corrupt, or that a recovery set aside")
-private boolean eraseUnusable;
+    @Option(
+            names = "--erase-unusable",
+            description = "With --partition: erase copies that are corrupt, or that a recovery set aside")
+    private boolean eraseUnusable;
 
-@Option(names = "--allow-incomplete", description = "Accept a backup that lacks partitions, or has only older copies of them")
-private boolean allowIncomplete;
+    @Option(
+            names = "--allow-incomplete",
+            description = "Accept a backup that lacks partitions, or has only older copies of them")
+    private boolean allowIncomplete;
 
     RestoreCommand(RootCommand root) {
         this.root = root;
@@ -91,7 +95,8 @@ private boolean allowIncomplete;
 
     @Override
     public Integer call() throws IOException {
-        RestorePlan.Options options = new RestorePlan.Options(topic, partitions, as, replicas, retention, skipUsers, allowIncomplete, eraseUnusable);
+        RestorePlan.Options options = new RestorePlan.Options(
+                topic, partitions, as, replicas, retention, skipUsers, allowIncomplete, eraseUnusable);
         Transfer paced = transfer.start(root);
         Backups backups = new Backups(store.openExisting(root));
         BackupManifest manifest = backups.manifest(id);
@@ -104,10 +109,13 @@ private boolean allowIncomplete;
             List<String> names =
                     plan.topics().stream().map(each -> each.create().getName()).toList();
             root.print(Shown.of(
-                    "restored " + (plan.inPlace() ? Counts.of(options.partitions().size(), "partition") + " of topic " + topic : Counts.of(names.size(), "topic")) + " from backup " + manifest.getId(),
+                    "restored "
+                            + (plan.inPlace()
+                                    ? Counts.of(options.partitions().size(), "partition") + " of topic " + topic
+                                    : Counts.of(names.size(), "topic"))
+                            + " from backup " + manifest.getId(),
                     Json.map("done", true, "id", manifest.getId(), "topics", names)));
         }
         return ExitCodes.OK;
     }
-
-    }
+}

@@ -1,28 +1,29 @@
 package io.raftmq.client.cli;
 
-import java.time.Instant;
-import io.raftmq.client.cli.support.Shown;
-import io.raftmq.client.wire.text.Counts;
-import java.util.stream.Collectors;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.raftmq.client.cli.backup.RestorePlan;
-import io.raftmq.client.wire.proto.RestoreSurvey;
-import io.raftmq.client.wire.proto.BackupManifest;
-import io.raftmq.client.wire.proto.CreateTopicRequest;
-import java.util.List;
-import java.util.ArrayList;
-import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.backup.Backups;
-import java.time.Duration;
+import io.raftmq.client.cli.backup.RestorePlan;
+import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.CreateTopicRequest;
+import io.raftmq.client.wire.proto.RestoreSurvey;
+import io.raftmq.client.wire.text.Counts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The plan of a restore, as text and as JSON. */
-final class RestorePlanText { private RestorePlanText() {}
+final class RestorePlanText {
+    private RestorePlanText() {}
 
-static Shown of(RestorePlan plan) {
+    static Shown of(RestorePlan plan) {
         BackupManifest manifest = plan.manifest();
         Table table = new Table("TOPIC", "AS", "PARTITIONS", "REPLICAS", "RETENTION", "SIZE");
         List<Object> topics = new ArrayList<>();
@@ -54,7 +55,9 @@ static Shown of(RestorePlan plan) {
         }
         long groups = count(plan, "group");
         long quotas = count(plan, "quota");
-        List<String> notes = plan.notes(); RestoreSurvey counts = plan.counts(); List<Integer> only = plan.options().partitions();
+        List<String> notes = plan.notes();
+        RestoreSurvey counts = plan.counts();
+        List<Integer> only = plan.options().partitions();
         String text = "backup " + manifest.getId() + " of cluster "
                 + manifest.getCluster().getId() + ", taken from "
                 + Instant.ofEpochMilli(manifest.getStartedMs()) + " to "
@@ -63,7 +66,9 @@ static Shown of(RestorePlan plan) {
                         ? "\nand " + Counts.of(groups, "group") + ", " + Counts.of(quotas, "quota") + ", "
                                 + Counts.of(plan.users().size(), "user")
                         : "")
-                + (only.isEmpty() ? "" : "\nonly the partitions " + only + (plan.inPlace() ? ", in place" : "")) + counts(plan) + room(plan) + notes.stream().map(note -> "\nnote: " + note).collect(Collectors.joining());
+                + (only.isEmpty() ? "" : "\nonly the partitions " + only + (plan.inPlace() ? ", in place" : ""))
+                + counts(plan) + room(plan)
+                + notes.stream().map(note -> "\nnote: " + note).collect(Collectors.joining());
         return Shown.of(
                 text,
                 Json.map(
@@ -79,7 +84,17 @@ static Shown of(RestorePlan plan) {
                         quotas,
                         "users",
                         plan.users().size(),
-                        "onlyPartitions", only, "holding", counts == null ? null : holding(counts), "expiring", counts == null ? null : expiring(plan, counts), "room", plan.room().entrySet().stream().map(node -> Json.map("node", node.getKey(), "bytes", node.getValue())).toList(), "notes",
+                        "onlyPartitions",
+                        only,
+                        "holding",
+                        counts == null ? null : holding(counts),
+                        "expiring",
+                        counts == null ? null : expiring(plan, counts),
+                        "room",
+                        plan.room().entrySet().stream()
+                                .map(node -> Json.map("node", node.getKey(), "bytes", node.getValue()))
+                                .toList(),
+                        "notes",
                         notes));
     }
 
@@ -89,21 +104,53 @@ static Shown of(RestorePlan plan) {
                 .count();
     }
 
-    
-private static String room(RestorePlan plan) { return "\nroom below disk.trim.percent: " + plan.room().entrySet().stream().map(node -> Transfer.size(node.getValue()) + " on node " + node.getKey()).collect(Collectors.joining(", ")); }
+    private static String room(RestorePlan plan) {
+        return "\nroom below disk.trim.percent: "
+                + plan.room().entrySet().stream()
+                        .map(node -> Transfer.size(node.getValue()) + " on node " + node.getKey())
+                        .collect(Collectors.joining(", "));
+    }
 
-private static String counts(RestorePlan plan) {
-RestoreSurvey counts = plan.counts();
-if (counts == null) { return "\nexpiring: unknown, since a node runs an older release"; }
-return "\nholding " + Counts.of(counts.getMessages(), "message") + ", " + Counts.of(counts.getDeadLetters(), "dead letter") + ", " + Counts.of(counts.getTransactions(), "open transaction")
-+ "\nexpiring: " + Counts.of(counts.getBeyondRetention(), "message") + " by retention time, at least " + counts.getBeyondTimeToLive() + " by time to live, "
-+ (plan.pausesDeadlines() ? "" : "up to ") + Counts.of(expiringLetters(plan, counts), "dead letter") + ", " + Counts.of(counts.getExpiredTransactions(), "transaction") + ", " + Counts.of(counts.getExpiredKeys(), "claim or dedupe key", "claims or dedupe keys");
-}
+    private static String counts(RestorePlan plan) {
+        RestoreSurvey counts = plan.counts();
+        if (counts == null) {
+            return "\nexpiring: unknown, since a node runs an older release";
+        }
+        return "\nholding " + Counts.of(counts.getMessages(), "message") + ", "
+                + Counts.of(counts.getDeadLetters(), "dead letter") + ", "
+                + Counts.of(counts.getTransactions(), "open transaction")
+                + "\nexpiring: " + Counts.of(counts.getBeyondRetention(), "message") + " by retention time, at least "
+                + counts.getBeyondTimeToLive() + " by time to live, "
+                + (plan.pausesDeadlines() ? "" : "up to ") + Counts.of(expiringLetters(plan, counts), "dead letter")
+                + ", " + Counts.of(counts.getExpiredTransactions(), "transaction") + ", "
+                + Counts.of(counts.getExpiredKeys(), "claim or dedupe key", "claims or dedupe keys");
+    }
 
-private static long expiringLetters(RestorePlan plan, RestoreSurvey counts) { return plan.pausesDeadlines() ? 0 : counts.getDeadLetters(); }
+    private static long expiringLetters(RestorePlan plan, RestoreSurvey counts) {
+        return plan.pausesDeadlines() ? 0 : counts.getDeadLetters();
+    }
 
-private static Map<String, @Nullable Object> holding(RestoreSurvey counts) { return Json.map("messages", counts.getMessages(), "deadLetters", counts.getDeadLetters(), "transactions", counts.getTransactions()); }
+    private static Map<String, @Nullable Object> holding(RestoreSurvey counts) {
+        return Json.map(
+                "messages",
+                counts.getMessages(),
+                "deadLetters",
+                counts.getDeadLetters(),
+                "transactions",
+                counts.getTransactions());
+    }
 
-private static Map<String, @Nullable Object> expiring(RestorePlan plan, RestoreSurvey counts) {
-return Json.map("byRetention", counts.getBeyondRetention(), "byTimeToLive", counts.getBeyondTimeToLive(), "deadLetters", expiringLetters(plan, counts), "transactions", counts.getExpiredTransactions(), "keys", counts.getExpiredKeys()); }
+    private static Map<String, @Nullable Object> expiring(RestorePlan plan, RestoreSurvey counts) {
+        return Json.map(
+                "byRetention",
+                counts.getBeyondRetention(),
+                "byTimeToLive",
+                counts.getBeyondTimeToLive(),
+                "deadLetters",
+                expiringLetters(plan, counts),
+                "transactions",
+                counts.getExpiredTransactions(),
+                "keys",
+                counts.getExpiredKeys());
+    }
 }

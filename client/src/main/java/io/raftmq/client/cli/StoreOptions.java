@@ -1,17 +1,13 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.objectstore.KeySettings;
-import io.raftmq.client.objectstore.S3Address;
-import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.KeySettings;
+import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.S3Address;
 import io.raftmq.client.objectstore.S3Store;
-import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,17 +38,31 @@ final class StoreOptions {
                     + " Default: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN")
     private @Nullable Path keysFile;
 
-@Option(names = "--s3-addressing", paramLabel = "STYLE", description = "Where the bucket's name goes: path, virtual (in the host name), or auto." + " Default: auto, which is virtual for Amazon S3, OSS, COS and OBS")
-private String addressing = "auto";
+    @Option(
+            names = "--s3-addressing",
+            paramLabel = "STYLE",
+            description = "Where the bucket's name goes: path, virtual (in the host name), or auto."
+                    + " Default: auto, which is virtual for Amazon S3, OSS, COS and OBS")
+    private String addressing = "auto";
 
-@Option(names = "--s3-credentials", paramLabel = "SOURCE", description = "env, file, web-identity, container, instance or command." + " Default: file or command if its option is given, else env")
-private @Nullable String credentials;
+    @Option(
+            names = "--s3-credentials",
+            paramLabel = "SOURCE",
+            description = "env, file, web-identity, container, instance or command."
+                    + " Default: file or command if its option is given, else env")
+    private @Nullable String credentials;
 
-@Option(names = "--s3-credentials-command", paramLabel = "COMMAND", description = "Shell command that prints the keys as JSON")
-private @Nullable String command;
+    @Option(
+            names = "--s3-credentials-command",
+            paramLabel = "COMMAND",
+            description = "Shell command that prints the keys as JSON")
+    private @Nullable String command;
 
-@Option(names = "--s3-credentials-endpoint", paramLabel = "URL", description = "The server that web-identity, container or instance asks. Default: the platform's")
-private @Nullable String credentialsEndpoint;
+    @Option(
+            names = "--s3-credentials-endpoint",
+            paramLabel = "URL",
+            description = "The server that web-identity, container or instance asks. Default: the platform's")
+    private @Nullable String credentialsEndpoint;
 
     ObjectStore open(RootCommand root) throws IOException {
         if (location.startsWith("s3://")) {
@@ -60,15 +70,17 @@ private @Nullable String credentialsEndpoint;
                 throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL");
             }
             S3Address address = S3Address.of(location, endpoint, addressing);
-KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
-return new S3Store(address, region, keys.open(System.getenv(), region, root.timeout()), root.timeout());
+            KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
+            return new S3Store(address, region, keys.open(System.getenv(), region, root.timeout()), root.timeout());
         } else if (location.isBlank() || location.contains("://")) {
             throw new IllegalArgumentException(
                     "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
         }
         if (credentials != null || command != null || credentialsEndpoint != null || !addressing.equals("auto")) {
-throw new IllegalArgumentException("the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'"); }
-return new DirectoryStore(Path.of(location));
+            throw new IllegalArgumentException(
+                    "the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'");
+        }
+        return new DirectoryStore(Path.of(location));
     }
 
     /** For commands that only read or delete: a mistyped directory must not pass for an empty store. */
@@ -80,6 +92,4 @@ return new DirectoryStore(Path.of(location));
         }
         return store;
     }
-
-    
 }

@@ -10,6 +10,9 @@ public final class BadBackupException extends IOException {
         super(key + " " + problem);
     }
 
-public static BadBackupException newer(String key, int version, int supported) {
-return new BadBackupException(key, "has format version " + version + ", and this tool reads up to " + supported + ": use a newer RaftMQ");}
+    public static BadBackupException newer(String key, int version, int supported) {
+        return new BadBackupException(
+                key,
+                "has format version " + version + ", and this tool reads up to " + supported + ": use a newer RaftMQ");
+    }
 }

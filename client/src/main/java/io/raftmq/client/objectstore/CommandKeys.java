@@ -1,37 +1,54 @@
 package io.raftmq.client.objectstore;
 
-import java.time.Duration;
-import io.raftmq.client.wire.text.TextFiles;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import java.io.InterruptedIOException;
-import java.util.Objects;
 import io.raftmq.client.wire.text.Sizes;
-import java.util.concurrent.TimeUnit;
+import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Runs a shell command that prints keys as JSON. It shares this process's standard error. */
 record CommandKeys(String command, Duration timeout) implements KeySource {
-private static final int MAX_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
 
-@Override public AccessKeys read() throws IOException {
-Process process = new ProcessBuilder("/bin/sh", "-c", command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-FutureTask<String> output = new FutureTask<>(() -> output(process)); // reading a pipe has no timeout
-Thread reader = new Thread(output, "credentials-command");
-reader.setDaemon(true);
-reader.start();
-try { return AccessKeys.fromJson(output.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
-} catch (ExecutionException e) { throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
-} catch (TimeoutException e) { throw new IOException("it did not end in " + timeout.toMillis() + " ms", e);
-} catch (InterruptedException e) { Thread.currentThread().interrupt(); throw new InterruptedIOException("interrupted");
-} finally { if (process.isAlive()) { process.descendants().forEach(ProcessHandle::destroyForcibly); process.destroyForcibly(); } }
+    @Override
+    public AccessKeys read() throws IOException {
+        Process process = new ProcessBuilder("/bin/sh", "-c", command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        FutureTask<String> output = new FutureTask<>(() -> output(process)); // reading a pipe has no timeout
+        Thread reader = new Thread(output, "credentials-command");
+        reader.setDaemon(true);
+        reader.start();
+        try {
+            return AccessKeys.fromJson(output.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new IOException("it did not end in " + timeout.toMillis() + " ms", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    private static String output(Process process) throws IOException, InterruptedException {
+        process.getOutputStream().close();
+        byte[] bytes = process.getInputStream().readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException("it printed more than " + Sizes.format(MAX_BYTES));
+        } else if (process.waitFor() != 0) {
+            throw new IOException("it ended with status " + process.exitValue());
+        }
+        return TextFiles.decode(bytes);
+    }
 }
-
-private static String output(Process process) throws IOException, InterruptedException {
-process.getOutputStream().close();
-byte[] bytes = process.getInputStream().readNBytes(MAX_BYTES + 1);
-if (bytes.length > MAX_BYTES) { throw new IOException("it printed more than " + Sizes.format(MAX_BYTES));
-} else if (process.waitFor() != 0) { throw new IOException("it ended with status " + process.exitValue()); }
-return TextFiles.decode(bytes);
-}}

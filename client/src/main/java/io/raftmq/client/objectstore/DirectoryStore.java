@@ -1,11 +1,11 @@
 package io.raftmq.client.objectstore;
 
-import java.nio.file.FileStore;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -32,13 +32,15 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     /** The file system that holds the chunks, or will hold them. */
-public FileStore fileSystem() throws IOException {
-Path existing = root.resolve(ChunkFormat.PREFIX);
-while (!Files.exists(existing)) { existing = Objects.requireNonNull(existing.getParent()); }
-return Files.getFileStore(existing.toRealPath());
-}
+    public FileStore fileSystem() throws IOException {
+        Path existing = root.resolve(ChunkFormat.PREFIX);
+        while (!Files.exists(existing)) {
+            existing = Objects.requireNonNull(existing.getParent());
+        }
+        return Files.getFileStore(existing.toRealPath());
+    }
 
-@Override
+    @Override
     public void put(String key, byte[] content) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
@@ -64,7 +66,8 @@ return Files.getFileStore(existing.toRealPath());
 
     @Override
     public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
-try (FileChannel in = FileChannel.open(root.resolve(key))) { return Channels.newInputStream(in.position(offset)).readNBytes(limit);
+        try (FileChannel in = FileChannel.open(root.resolve(key))) {
+            return Channels.newInputStream(in.position(offset)).readNBytes(limit);
         } catch (NoSuchFileException e) {
             return null;
         }

@@ -10,10 +10,12 @@ public interface ObjectStore {
     void put(String key, byte[] content) throws IOException;
 
     /** Returns at most the first {@code limit} bytes of an object, or null if it does not exist. */
-    default byte @Nullable [] get(String key, int limit) throws IOException { return get(key, 0, limit); }
+    default byte @Nullable [] get(String key, int limit) throws IOException {
+        return get(key, 0, limit);
+    }
 
-/** Returns at most {@code limit} bytes from an offset on: none beyond the object's end, and null if it does not exist. */
-byte @Nullable [] get(String key, long offset, int limit) throws IOException;
+    /** Returns at most {@code limit} bytes from an offset on: none beyond the object's end, and null if it does not exist. */
+    byte @Nullable [] get(String key, long offset, int limit) throws IOException;
 
     /** The sizes of all objects below a prefix that ends with a slash, by key. */
     NavigableMap<String, Long> list(String prefix) throws IOException;

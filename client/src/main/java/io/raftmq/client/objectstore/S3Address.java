@@ -1,8 +1,9 @@
 package io.raftmq.client.objectstore;
 
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * Where a store's requests go.
  *
@@ -11,36 +12,52 @@ import java.util.regex.Matcher;
  * @param root what precedes each key; empty, or ending with a slash
  */
 public record S3Address(String location, String server, String bucketPath, String root) {
-private static final Pattern LOCATION = Pattern.compile("s3://([\\w.-]+)((?:/[\\w.=-]+)*)/?");
-private static final Pattern ENDPOINT = Pattern.compile("(https?://)([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/?");
-private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
+    private static final Pattern LOCATION = Pattern.compile("s3://([\\w.-]+)((?:/[\\w.=-]+)*)/?");
+    private static final Pattern ENDPOINT = Pattern.compile("(https?://)([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/?");
+    private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
 
-/** Amazon S3, Alibaba OSS, Tencent COS and Huawei OBS. Other hosts in their domains may be anybody's servers. */
-private static final Pattern VIRTUAL_HOSTS = Pattern.compile("s3(-fips)?(\\.dualstack)?([.-][a-z0-9-]+)?\\.amazonaws\\.com(\\.cn)?"
-+ "|(s3\\.)?oss-[a-z0-9-]+\\.aliyuncs\\.com|cos\\.[a-z0-9-]+\\.myqcloud\\.com"
-+ "|obs\\.[a-z0-9-]+\\.myhuaweicloud\\.(com|eu)");
+    /** Amazon S3, Alibaba OSS, Tencent COS and Huawei OBS. Other hosts in their domains may be anybody's servers. */
+    private static final Pattern VIRTUAL_HOSTS =
+            Pattern.compile("s3(-fips)?(\\.dualstack)?([.-][a-z0-9-]+)?\\.amazonaws\\.com(\\.cn)?"
+                    + "|(s3\\.)?oss-[a-z0-9-]+\\.aliyuncs\\.com|cos\\.[a-z0-9-]+\\.myqcloud\\.com"
+                    + "|obs\\.[a-z0-9-]+\\.myhuaweicloud\\.(com|eu)");
 
-/** @param addressing auto, path or virtual */
-public static S3Address of(String location, String endpoint, String addressing) {
-Matcher store = LOCATION.matcher(location);
-if (!store.matches()) { throw new IllegalArgumentException(location + " is not s3://BUCKET/PREFIX; use letters, digits and . _ = - only"); }
-Matcher url = ENDPOINT.matcher(endpoint.toLowerCase(Locale.ROOT));
-if (!url.matches()) { throw new IllegalArgumentException("--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]; a host name has only letters, digits, dots and hyphens"); }
-String bucket = store.group(1);
-String host = url.group(2);
-boolean virtual = switch (addressing) {
-// A wildcard certificate does not cover a bucket with dots.
-case "auto" -> VIRTUAL_HOSTS.matcher(host).matches() && bucket.matches(LABEL);
-case "path" -> false;
-case "virtual" -> true;
-default -> throw new IllegalArgumentException("--s3-addressing must be auto, path or virtual");
-};
-if (virtual && (host.matches("[0-9.]+|\\[.*") || !bucket.matches(LABEL + "(\\." + LABEL + ")*"))) {
-throw new IllegalArgumentException(bucket + "." + host + " is not a host name: use --s3-addressing path"); }
-// The Host header has no default port, so the signed host must not either.
-String port = url.group(3) == null || url.group(3).equals(url.group(1).equals("https://") ? ":443" : ":80") ? "" : url.group(3);
-return new S3Address(location, url.group(1) + (virtual ? bucket + "." : "") + host + port + "/", virtual ? "" : bucket, store.group(2).isEmpty() ? "" : store.group(2).substring(1) + "/");
-}
+    /** @param addressing auto, path or virtual */
+    public static S3Address of(String location, String endpoint, String addressing) {
+        Matcher store = LOCATION.matcher(location);
+        if (!store.matches()) {
+            throw new IllegalArgumentException(
+                    location + " is not s3://BUCKET/PREFIX; use letters, digits and . _ = - only");
+        }
+        Matcher url = ENDPOINT.matcher(endpoint.toLowerCase(Locale.ROOT));
+        if (!url.matches()) {
+            throw new IllegalArgumentException(
+                    "--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]; a host name has only letters, digits, dots and hyphens");
+        }
+        String bucket = store.group(1);
+        String host = url.group(2);
+        boolean virtual = switch (addressing) {
+            // A wildcard certificate does not cover a bucket with dots.
+            case "auto" -> VIRTUAL_HOSTS.matcher(host).matches() && bucket.matches(LABEL);
+            case "path" -> false;
+            case "virtual" -> true;
+            default -> throw new IllegalArgumentException("--s3-addressing must be auto, path or virtual");
+        };
+        if (virtual && (host.matches("[0-9.]+|\\[.*") || !bucket.matches(LABEL + "(\\." + LABEL + ")*"))) {
+            throw new IllegalArgumentException(bucket + "." + host + " is not a host name: use --s3-addressing path");
+        }
+        // The Host header has no default port, so the signed host must not either.
+        String port = url.group(3) == null || url.group(3).equals(url.group(1).equals("https://") ? ":443" : ":80")
+                ? ""
+                : url.group(3);
+        return new S3Address(
+                location,
+                url.group(1) + (virtual ? bucket + "." : "") + host + port + "/",
+                virtual ? "" : bucket,
+                store.group(2).isEmpty() ? "" : store.group(2).substring(1) + "/");
+    }
 
-String path(String key) { return (bucketPath.isEmpty() ? "" : bucketPath + "/") + root + key; }
+    String path(String key) {
+        return (bucketPath.isEmpty() ? "" : bucketPath + "/") + root + key;
+    }
 }

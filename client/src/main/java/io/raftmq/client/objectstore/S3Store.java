@@ -1,118 +1,178 @@
 package io.raftmq.client.objectstore;
 
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
-import java.net.URI;
-import java.io.InputStream;
-import java.util.Map;
-import java.util.Optional;
-import java.net.ProxySelector;
-import java.util.Set;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.List;
-import java.util.ArrayList;
-import java.io.IOException;
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A store below a prefix of an S3 bucket. Each attempt of a request is signed anew, and includes reading the response. */
 public final class S3Store implements ObjectStore {
-private static final int MAX_LISTING_BYTES = 8 << 20;
-private static final Set<String> EXPIRED = Set.of("ExpiredToken", "TokenRefreshRequired", "SecurityTokenExpired");
+    private static final int MAX_LISTING_BYTES = 8 << 20;
+    private static final Set<String> EXPIRED = Set.of("ExpiredToken", "TokenRefreshRequired", "SecurityTokenExpired");
 
-private record Signed(String method, URI uri, Map<String, String> headers, ByteBuffer body) {}
+    private record Signed(String method, URI uri, Map<String, String> headers, ByteBuffer body) {}
 
-private final S3Address address;
-private final String region;
-private final KeySource keys;
-private final Http http;
-private final Retries retries;
+    private final S3Address address;
+    private final String region;
+    private final KeySource keys;
+    private final Http http;
+    private final Retries retries;
 
-/** @param timeout of each attempt, and for how long a request is retried */
-public S3Store(S3Address address, String region, KeySource keys, Duration timeout) { this(address, region, keys, new Http(timeout, ProxySelector.getDefault()), new Retries(timeout)); }
+    /** @param timeout of each attempt, and for how long a request is retried */
+    public S3Store(S3Address address, String region, KeySource keys, Duration timeout) {
+        this(address, region, keys, new Http(timeout, ProxySelector.getDefault()), new Retries(timeout));
+    }
 
-S3Store(S3Address address, String region, KeySource keys, Http http, Retries retries) { this.address = address; this.region = region; this.keys = keys; this.http = http; this.retries = retries; }
+    S3Store(S3Address address, String region, KeySource keys, Http http, Retries retries) {
+        this.address = address;
+        this.region = region;
+        this.keys = keys;
+        this.http = http;
+        this.retries = retries;
+    }
 
-@Override public void put(String key, byte[] content) throws IOException {
-retried("write " + key, () -> send(address.path(key), request -> request.method(HttpMethod.PUT).requestBody(content), 0).requireOk());
+    @Override
+    public void put(String key, byte[] content) throws IOException {
+        retried(
+                "write " + key,
+                () -> send(
+                                address.path(key),
+                                request -> request.method(HttpMethod.PUT).requestBody(content),
+                                0)
+                        .requireOk());
+    }
+
+    @Override
+    public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
+        String range = "bytes=" + offset + "-" + (offset + Math.max(1, limit) - 1);
+        return retried("read " + key, () -> {
+                    Http.Response response = send(
+                            address.path(key),
+                            request -> offset == 0 ? request : request.header("Range", range),
+                            limit);
+                    if (offset > 0 && response.status() == 416) {
+                        return Optional.of(new byte[0]);
+                    } else if (offset > 0 && response.status() == 200) {
+                        throw new IOException("the server ignored the range " + range);
+                    }
+                    return isAbsent(response)
+                            ? Optional.<byte[]>empty()
+                            : Optional.of(response.requireOk().body());
+                })
+                .orElse(null);
+    }
+
+    @Override
+    public NavigableMap<String, Long> list(String prefix) throws IOException {
+        NavigableMap<String, Long> sizes = new TreeMap<>();
+        String token = "";
+        do {
+            String after = token;
+            token = retried("list " + prefix, () -> page(prefix, after, sizes));
+        } while (!token.isEmpty());
+        return sizes;
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        retried("delete " + key, () -> {
+            Http.Response response = send(address.path(key), request -> request.method(HttpMethod.DELETE), 0);
+            return isAbsent(response) ? response : response.requireOk();
+        });
+    }
+
+    @Override
+    public String toString() {
+        return address.location();
+    }
+
+    /** Returns the token of the next page; empty after the last. */
+    private String page(String prefix, String token, Map<String, Long> sizes) throws IOException {
+        UnaryOperator<Request> query =
+                request -> (token.isEmpty() ? request : request.query("continuation-token", token))
+                        .query("list-type", "2")
+                        .query("prefix", address.root() + prefix);
+        String text =
+                send(address.bucketPath(), query, MAX_LISTING_BYTES).requireOk().text();
+        try {
+            XmlElement page = XmlElement.parse(text);
+            for (XmlElement object : page.childrenWithName("Contents")) {
+                String key = object.content("Key").substring(address.root().length());
+                if (!key.endsWith("/")) {
+                    sizes.put(key, Long.parseLong(object.content("Size")));
+                }
+            }
+            return page.content("IsTruncated").equals("true") ? page.content("NextContinuationToken") : "";
+        } catch (RuntimeException e) {
+            // S3 may report an error after it has sent the status 200.
+            throw new TransientException("the response is not an S3 listing", e);
+        }
+    }
+
+    private static boolean isAbsent(Http.Response response) {
+        return response.status() == 404 && !response.code().equals("NoSuchBucket");
+    }
+
+    private <T> T retried(String what, Retries.Attempt<T> attempt) throws IOException {
+        try {
+            return retries.run(attempt);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot " + what + " in " + this + " at " + address.server() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Http.Response send(String path, UnaryOperator<Request> details, int limit) throws IOException {
+        AccessKeys used = keys.read();
+        Signed signed = sign(used, path, details);
+        Http.Response response = http.send(
+                signed.method(), signed.uri(), signed.headers(), signed.body().array(), limit);
+        if (EXPIRED.contains(response.code()) && !keys.refresh().equals(used)) {
+            throw new TransientException("the credentials have expired", null);
+        }
+        return response;
+    }
+
+    /** The library only signs: its HTTP client here captures the request. */
+    private Signed sign(AccessKeys with, String path, UnaryOperator<Request> details) throws IOException {
+        List<Signed> captured = new ArrayList<>();
+        Client client = Client.s3()
+                .region(region)
+                .credentials(
+                        with.token().isEmpty()
+                                ? Credentials.of(with.id(), with.secret())
+                                : Credentials.of(with.id(), with.secret(), with.token()))
+                .baseUrlFactory((service, anyRegion) -> address.server())
+                .httpClient((url, method, headers, body, connectMs, readMs) -> {
+                    Map<String, String> own = new HashMap<>(headers);
+                    own.keySet().removeIf(name -> name.matches("(?i)host|content-length")); // the JDK sets these
+                    captured.add(new Signed(
+                            method,
+                            URI.create(url.toString()),
+                            own,
+                            ByteBuffer.wrap(body == null ? new byte[0] : body)));
+                    return new ResponseInputStream(() -> {}, 200, Map.of(), InputStream.nullInputStream());
+                })
+                .build();
+        details.apply(client.path(path)).responseInputStream().close();
+        return captured.get(0);
+    }
 }
-
-@Override public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
-String range = "bytes=" + offset + "-" + (offset + Math.max(1, limit) - 1);
-return retried("read " + key, () -> {
-Http.Response response = send(address.path(key), request -> offset == 0 ? request : request.header("Range", range), limit);
-if (offset > 0 && response.status() == 416) { return Optional.of(new byte[0]);
-} else if (offset > 0 && response.status() == 200) { throw new IOException("the server ignored the range " + range); }
-return isAbsent(response) ? Optional.<byte[]>empty() : Optional.of(response.requireOk().body());
-}).orElse(null);
-}
-
-@Override public NavigableMap<String, Long> list(String prefix) throws IOException {
-NavigableMap<String, Long> sizes = new TreeMap<>();
-String token = "";
-do { String after = token; token = retried("list " + prefix, () -> page(prefix, after, sizes)); } while (!token.isEmpty());
-return sizes;
-}
-
-@Override public void delete(String key) throws IOException {
-retried("delete " + key, () -> {
-Http.Response response = send(address.path(key), request -> request.method(HttpMethod.DELETE), 0);
-return isAbsent(response) ? response : response.requireOk();
-});
-}
-
-@Override public String toString() { return address.location(); }
-
-/** Returns the token of the next page; empty after the last. */
-private String page(String prefix, String token, Map<String, Long> sizes) throws IOException {
-UnaryOperator<Request> query = request -> (token.isEmpty() ? request : request.query("continuation-token", token)).query("list-type", "2").query("prefix", address.root() + prefix);
-String text = send(address.bucketPath(), query, MAX_LISTING_BYTES).requireOk().text();
-try {
-XmlElement page = XmlElement.parse(text);
-for (XmlElement object : page.childrenWithName("Contents")) {
-String key = object.content("Key").substring(address.root().length());
-if (!key.endsWith("/")) { sizes.put(key, Long.parseLong(object.content("Size"))); }
-}
-return page.content("IsTruncated").equals("true") ? page.content("NextContinuationToken") : "";
-} catch (RuntimeException e) {
-// S3 may report an error after it has sent the status 200.
-throw new TransientException("the response is not an S3 listing", e);
-}}
-
-private static boolean isAbsent(Http.Response response) { return response.status() == 404 && !response.code().equals("NoSuchBucket"); }
-
-private <T> T retried(String what, Retries.Attempt<T> attempt) throws IOException {
-try { return retries.run(attempt); } catch (IOException e) { throw new IOException("cannot " + what + " in " + this + " at " + address.server() + ": " + e.getMessage(), e); }
-}
-
-private Http.Response send(String path, UnaryOperator<Request> details, int limit) throws IOException {
-AccessKeys used = keys.read();
-Signed signed = sign(used, path, details);
-Http.Response response = http.send(signed.method(), signed.uri(), signed.headers(), signed.body().array(), limit);
-if (EXPIRED.contains(response.code()) && !keys.refresh().equals(used)) { throw new TransientException("the credentials have expired", null); }
-return response;
-}
-
-/** The library only signs: its HTTP client here captures the request. */
-private Signed sign(AccessKeys with, String path, UnaryOperator<Request> details) throws IOException {
-List<Signed> captured = new ArrayList<>();
-Client client = Client.s3().region(region)
-.credentials(with.token().isEmpty() ? Credentials.of(with.id(), with.secret()) : Credentials.of(with.id(), with.secret(), with.token()))
-.baseUrlFactory((service, anyRegion) -> address.server())
-.httpClient((url, method, headers, body, connectMs, readMs) -> {
-Map<String, String> own = new HashMap<>(headers);
-own.keySet().removeIf(name -> name.matches("(?i)host|content-length")); // the JDK sets these
-captured.add(new Signed(method, URI.create(url.toString()), own, ByteBuffer.wrap(body == null ? new byte[0] : body)));
-return new ResponseInputStream(() -> {}, 200, Map.of(), InputStream.nullInputStream());
-}).build();
-details.apply(client.path(path)).responseInputStream().close();
-return captured.get(0);
-}}

@@ -124,13 +124,15 @@ public final class BatchTraits {
     }
 
     /** Reads what {@link #encode} wrote, for any number of messages. */
-public static List<MessageTraits> decodeAll(byte[] bytes) {
-List<MessageTraits> messages = new ArrayList<>();
-for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) { messages.add(readOne(in)); }
-return messages;
-}
+    public static List<MessageTraits> decodeAll(byte[] bytes) {
+        List<MessageTraits> messages = new ArrayList<>();
+        for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
+            messages.add(readOne(in));
+        }
+        return messages;
+    }
 
-static void write(ByteBuf out, MessageTraits message) {
+    static void write(ByteBuf out, MessageTraits message) {
         out.writeByte((message.isTimed() ? TIMED : 0)
                 | (message.hasLane() ? LANE : 0)
                 | (message.priority() > 0 ? PRIORITY : 0)

@@ -1,8 +1,8 @@
 package io.raftmq.meta.model;
 
+import io.raftmq.store.Membership;
 import java.util.List;
 import java.util.stream.Stream;
-import io.raftmq.store.Membership;
 
 /**
  * The single values of the image.
@@ -25,43 +25,68 @@ public record Cluster(
         Membership metaGroup,
         long nextTopicUid,
         long nextProducerId,
-        long subscriptionFloor, List<String> formerIds) {
-/** Adds the current id to the former ones. */
-public Cluster retiringId() { List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
-return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids); }
-
+        long subscriptionFloor,
+        List<String> formerIds) {
+    /** Adds the current id to the former ones. */
+    public Cluster retiringId() {
+        List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
+        return new Cluster(
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids);
+    }
 
     public Cluster withIndex(long value) {
         return new Cluster(
-                value, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+                value,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds);
     }
 
     public Cluster withId(String value) {
         return new Cluster(
-                index, value, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+                index,
+                value,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds);
     }
 
     public Cluster withFeatureLevel(int value) {
-        return new Cluster(index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+        return new Cluster(
+                index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withSettings(ClusterSettings value) {
-        return new Cluster(index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+        return new Cluster(
+                index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withMetaGroup(Membership value) {
-        return new Cluster(index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+        return new Cluster(
+                index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withNextTopicUid(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds);
+        return new Cluster(
+                index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds);
     }
 
     public Cluster withNextProducerId(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds);
+        return new Cluster(
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds);
     }
 
     public Cluster withSubscriptionFloor(long value) {
-        return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds);
+        return new Cluster(
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds);
     }
 }

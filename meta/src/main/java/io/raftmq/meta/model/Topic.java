@@ -1,10 +1,10 @@
 package io.raftmq.meta.model;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
 import io.raftmq.store.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A topic.
@@ -25,27 +25,40 @@ public record Topic(
         TopicConfig config,
         ByteString creation,
         int firstPartitions,
-        boolean restoring, List<PartitionRestore> partitionRestores) {
+        boolean restoring,
+        List<PartitionRestore> partitionRestores) {
     public Topic(long uid, String name, int partitions, TopicConfig config, ByteString creation, int firstPartitions) {
         this(uid, name, partitions, config, creation, firstPartitions, false, List.of());
     }
 
     /** Whether a restore keeps this partition's replicas from starting. */
-public boolean isRestoring(int partition) { return restoring || (!partitionRestores.isEmpty() && restoreOf(partition).isPresent()); }
+    public boolean isRestoring(int partition) {
+        return restoring
+                || (!partitionRestores.isEmpty() && restoreOf(partition).isPresent());
+    }
 
-/** Whether the nodes hold no more of this partition than a restore has written so far. */
-public boolean isOnlyInBackup(int partition) { return restoring || restoreOf(partition).filter(restore -> restore.term() > 0).isPresent(); }
+    /** Whether the nodes hold no more of this partition than a restore has written so far. */
+    public boolean isOnlyInBackup(int partition) {
+        return restoring
+                || restoreOf(partition).filter(restore -> restore.term() > 0).isPresent();
+    }
 
-public Optional<PartitionRestore> restoreOf(int partition) { return partitionRestores.stream().filter(each -> each.partition() == partition).findFirst(); }
+    public Optional<PartitionRestore> restoreOf(int partition) {
+        return partitionRestores.stream()
+                .filter(each -> each.partition() == partition)
+                .findFirst();
+    }
 
-public Topic with(PartitionRestore restore, boolean ended) {
-List<PartitionRestore> all = new ArrayList<>(partitionRestores);
-all.removeIf(each -> each.partition() == restore.partition());
-if (!ended) { all.add(restore); }
-return new Topic(uid, name, partitions, config, creation, firstPartitions, restoring, List.copyOf(all));
-}
+    public Topic with(PartitionRestore restore, boolean ended) {
+        List<PartitionRestore> all = new ArrayList<>(partitionRestores);
+        all.removeIf(each -> each.partition() == restore.partition());
+        if (!ended) {
+            all.add(restore);
+        }
+        return new Topic(uid, name, partitions, config, creation, firstPartitions, restoring, List.copyOf(all));
+    }
 
-public Topic restored() {
+    public Topic restored() {
         return new Topic(uid, name, partitions, config, creation, firstPartitions);
     }
 

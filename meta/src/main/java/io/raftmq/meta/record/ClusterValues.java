@@ -1,12 +1,12 @@
 package io.raftmq.meta.record;
 
-import java.util.List;
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.proto.ClusterValue;
 import io.raftmq.meta.proto.MetaGroupChanged;
 import io.raftmq.meta.proto.SettingsChanged;
 import io.raftmq.store.Membership;
+import java.util.List;
 
 /** The cluster's single values, as values of records and state. */
 public final class ClusterValues {
@@ -43,7 +43,8 @@ public final class ClusterValues {
         return ClusterValue.newBuilder()
                 .setFormat(STATE_FORMAT)
                 .setIndex(cluster.index())
-                .setId(cluster.id()).addAllFormerIds(cluster.formerIds())
+                .setId(cluster.id())
+                .addAllFormerIds(cluster.formerIds())
                 .setFeatureLevel(cluster.featureLevel())
                 .setSettings(of(cluster.settings()))
                 .setMetaGroup(of(cluster.metaGroup()))
@@ -69,6 +70,7 @@ public final class ClusterValues {
                 from(value.getMetaGroup()),
                 value.getNextTopicUid(),
                 value.getNextProducerId(),
-                value.getSubscriptionFloor(), List.copyOf(value.getFormerIdsList()));
+                value.getSubscriptionFloor(),
+                List.copyOf(value.getFormerIdsList()));
     }
 }

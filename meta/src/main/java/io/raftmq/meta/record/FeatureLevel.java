@@ -37,8 +37,8 @@ public final class FeatureLevel {
     /** From here on a cluster can be backed up, and topics can be restored. */
     public static final int BACKUP = 3;
 
-/** From here on a restore pauses deadlines and can replace single partitions, and a recovered cluster keeps its former ids. */
-public static final int LOSSLESS_RESTORE = 4;
+    /** From here on a restore pauses deadlines and can replace single partitions, and a recovered cluster keeps its former ids. */
+    public static final int LOSSLESS_RESTORE = 4;
 
     /** From here on users can have the observe grant. */
     public static final int OBSERVERS = 3;

@@ -33,7 +33,7 @@ public final class RecordLevels {
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
             case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
             case TOPIC_RESTORED -> FeatureLevel.BACKUP;
-case PARTITION_RESTORE_CHANGED -> FeatureLevel.LOSSLESS_RESTORE;
+            case PARTITION_RESTORE_CHANGED -> FeatureLevel.LOSSLESS_RESTORE;
             case OVERRIDE_CHANGED, MOVES_QUEUED -> FeatureLevel.LIVE_CHANGES;
             case KIND_NOT_SET -> throw new IllegalArgumentException("a metadata record without a kind");
         };

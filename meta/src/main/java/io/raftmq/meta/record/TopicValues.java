@@ -1,13 +1,13 @@
 package io.raftmq.meta.record;
 
 import io.raftmq.client.wire.proto.DiskFullPolicy;
-import io.raftmq.meta.proto.PartitionRestoreValue;
-import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.proto.PartitionRestoreValue;
 import io.raftmq.meta.proto.PartitionValue;
 import io.raftmq.meta.proto.TopicConfigValue;
 import io.raftmq.meta.proto.TopicValue;
@@ -56,7 +56,9 @@ public final class TopicValues {
                 .setConfig(of(topic.config()))
                 .setCreation(topic.creation())
                 .setFirstPartitions(topic.firstPartitions())
-                .setRestoring(topic.restoring()).addAllPartitionRestores(topic.partitionRestores().stream().map(TopicValues::of).toList())
+                .setRestoring(topic.restoring())
+                .addAllPartitionRestores(
+                        topic.partitionRestores().stream().map(TopicValues::of).toList())
                 .build();
     }
 
@@ -68,11 +70,21 @@ public final class TopicValues {
                 from(value.getConfig()),
                 value.getCreation(),
                 value.getFirstPartitions(),
-                value.getRestoring(), value.getPartitionRestoresList().stream().map(TopicValues::from).toList()); }
+                value.getRestoring(),
+                value.getPartitionRestoresList().stream().map(TopicValues::from).toList());
+    }
 
-public static PartitionRestoreValue of(PartitionRestore restore) { return PartitionRestoreValue.newBuilder().setPartition(restore.partition()).setRun(restore.run()).setTerm(restore.term()).build(); }
+    public static PartitionRestoreValue of(PartitionRestore restore) {
+        return PartitionRestoreValue.newBuilder()
+                .setPartition(restore.partition())
+                .setRun(restore.run())
+                .setTerm(restore.term())
+                .build();
+    }
 
-public static PartitionRestore from(PartitionRestoreValue value) { return new PartitionRestore(value.getPartition(), value.getRun(), value.getTerm()); }
+    public static PartitionRestore from(PartitionRestoreValue value) {
+        return new PartitionRestore(value.getPartition(), value.getRun(), value.getTerm());
+    }
 
     public static PartitionValue of(Partition partition) {
         return PartitionValue.newBuilder()

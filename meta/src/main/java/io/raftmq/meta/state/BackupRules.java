@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.PartitionRestore;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -16,6 +15,8 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.meta.model.Quota;
 import io.raftmq.meta.model.RouteAnswers;
 import io.raftmq.meta.model.Topic;
@@ -75,7 +76,14 @@ final class BackupRules {
                 .setFirstPartitions(topic.firstPartitions())
                 .setSettings(RouteAnswers.topic(image, topic).getSettings())
                 .setCreation(topic.creation())
-                .setRestoring(topic.restoring()).addAllRestoringPartitions(topic.partitionRestores().stream().map(PartitionRestore::partition).toList())
+                .setRestoring(topic.restoring())
+                .addAllOfflinePartitions(image.partitionsOf(topic).stream()
+                        .filter(Partition::isOffline)
+                        .map(partition -> partition.id().partition())
+                        .toList())
+                .addAllRestoringPartitions(topic.partitionRestores().stream()
+                        .map(PartitionRestore::partition)
+                        .toList())
                 .build();
     }
 
@@ -145,7 +153,8 @@ final class BackupRules {
             requireLevel(image);
             after = request.getAfter();
             answer.setCluster(BackupCluster.newBuilder()
-                    .setId(image.clusterId()).addAllFormerIds(image.cluster().formerIds())
+                    .setId(image.clusterId())
+                    .addAllFormerIds(image.cluster().formerIds())
                     .setFeatureLevel(image.featureLevel())
                     .setNextTopicUid(FirstIds.nextTopicUid(image))
                     .setNextProducerId(FirstIds.nextProducerId(image))

@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.proto.PartitionRestoreChanged;
 import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -19,6 +18,7 @@ import io.raftmq.meta.proto.MetaEntry;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.MovesQueued;
 import io.raftmq.meta.proto.PartitionReported;
+import io.raftmq.meta.proto.PartitionRestoreChanged;
 import io.raftmq.meta.proto.QuotaDeleted;
 import io.raftmq.meta.proto.ReplicaList;
 import io.raftmq.meta.record.AssignmentValues;
@@ -108,10 +108,10 @@ final class Replay {
             case TOPIC_RESTORED ->
                 draft.putTopic(topic(record.getTopicRestored().getUid()).restored());
             case PARTITION_RESTORE_CHANGED -> {
-PartitionRestoreChanged change = record.getPartitionRestoreChanged();
-draft.putTopic(topic(change.getUid()).with(TopicValues.from(change.getRestore()), change.getEnded()));
-}
-case PARTITION_TARGETED -> {
+                PartitionRestoreChanged change = record.getPartitionRestoreChanged();
+                draft.putTopic(topic(change.getUid()).with(TopicValues.from(change.getRestore()), change.getEnded()));
+            }
+            case PARTITION_TARGETED -> {
                 Partition partition = partition(
                         record.getPartitionTargeted().getUid(),
                         record.getPartitionTargeted().getPartition());
@@ -157,7 +157,9 @@ case PARTITION_TARGETED -> {
     }
 
     private void form(ClusterFormed formed) {
-if (!draft.cluster().id().isEmpty() && draft.cluster().featureLevel() >= FeatureLevel.LOSSLESS_RESTORE) { draft.cluster(Cluster::retiringId); }
+        if (!draft.cluster().id().isEmpty() && draft.cluster().featureLevel() >= FeatureLevel.LOSSLESS_RESTORE) {
+            draft.cluster(Cluster::retiringId);
+        }
         draft.cluster(cluster -> cluster.withId(formed.getClusterId()));
         for (FormedNode node : formed.getNodesList()) {
             List<Directory> directories = List.of(NodeValues.from(node.getDirectory()));

@@ -48,8 +48,10 @@ final class RestoreRules {
             case CREATE -> create(request.getCreate(), image, memory.reports().at(now));
             case ITEMS -> items(request.getItems(), image);
             case OPEN_UID -> open(request.getOpenUid(), image);
-            case IN_PLACE -> PartitionRestoreRules.step(request.getInPlace(), image, memory.reports().at(now));
-case STEP_NOT_SET -> throw Bounds.invalid("the request names no step of a restore");
+            case IN_PLACE ->
+                PartitionRestoreRules.step(
+                        request.getInPlace(), image, memory.reports().at(now));
+            case STEP_NOT_SET -> throw Bounds.invalid("the request names no step of a restore");
         };
     }
 

@@ -15,6 +15,10 @@ import io.raftmq.client.wire.proto.Quota;
 import io.raftmq.client.wire.proto.QuotaKind;
 import io.raftmq.client.wire.proto.RestoreItems;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
+import io.raftmq.client.wire.proto.RestoreMetadataResponse;
+import io.raftmq.client.wire.proto.RestorePartition;
+import io.raftmq.client.wire.proto.RestorePartitionStep;
+import io.raftmq.meta.proto.ClusterFormed;
 import io.raftmq.meta.proto.FeatureLevelRaised;
 import io.raftmq.meta.proto.MetaRecord;
 import java.util.List;
@@ -78,13 +82,67 @@ class BackupRulesTest {
         }
     }
 
+    @Test
+    void aSecondRestoreOfAPartitionFencesTheFirstAndCannotReopenErasedReplicas() {
+        World world = new World(4);
+        world.form(1);
+        world.register(1, World.directory(1, 0), "");
+        RestorePartition.Builder first = RestorePartition.newBuilder()
+                .setTopicUid(world.create("orders", 2, 1).getUid())
+                .setRun(1);
+        RestorePartition.Builder second = first.clone().setRun(2);
+        refused(ErrorCode.FEATURE_LEVEL, () -> step(world, first, RestorePartitionStep.RESTORE_STOP));
+        raise(world, 4);
+        refused(ErrorCode.INVALID_ARGUMENT, () -> step(world, first, RestorePartitionStep.RESTORE_ERASE));
+        step(world, first, RestorePartitionStep.RESTORE_STOP);
+        long term = step(world, first, RestorePartitionStep.RESTORE_ERASE);
+        assertThat(step(world, first, RestorePartitionStep.RESTORE_ERASE))
+                .as("a repeated request")
+                .isEqualTo(term);
+        assertThat(world.image.topic("orders").orElseThrow().isRestoring(1)).isFalse();
+
+        assertThat(step(world, second, RestorePartitionStep.RESTORE_STOP)).isEqualTo(term);
+        refused(ErrorCode.INVALID_ARGUMENT, () -> step(world, first.setTerm(term), RestorePartitionStep.RESTORE_OPEN));
+        refused(ErrorCode.INVALID_ARGUMENT, () -> step(world, second, RestorePartitionStep.RESTORE_OPEN));
+        long later = step(world, second.setTerm(term), RestorePartitionStep.RESTORE_ERASE);
+        assertThat(later).isGreaterThan(term);
+        step(world, second.setTerm(later), RestorePartitionStep.RESTORE_OPEN);
+        assertThat(world.image.topic("orders").orElseThrow().isRestoring(0)).isFalse();
+    }
+
+    @Test
+    void formerIdsAreStoredFromLevelFourOn() {
+        World world = new World(4);
+        world.form(1);
+        for (int level : List.of(3, 4)) {
+            raise(world, level);
+            world.commit(List.of(MetaRecord.newBuilder()
+                    .setClusterFormed(ClusterFormed.newBuilder().setClusterId("at-" + level))
+                    .build()));
+        }
+        assertThat(world.image.cluster().formerIds()).containsExactly("at-3");
+    }
+
+    private static long step(World world, RestorePartition.Builder request, RestorePartitionStep step) {
+        return ((RestoreMetadataResponse) world.ask(
+                        ApiKey.RESTORE_METADATA,
+                        RestoreMetadataRequest.newBuilder()
+                                .setInPlace(request.setStep(step))
+                                .build()))
+                .getTerm();
+    }
+
     private static World current() {
         World world = new World(3);
         world.form(1);
-        world.commit(List.of(MetaRecord.newBuilder()
-                .setFeatureLevelRaised(FeatureLevelRaised.newBuilder().setLevel(3))
-                .build()));
+        raise(world, 3);
         return world;
+    }
+
+    private static void raise(World world, int level) {
+        world.commit(List.of(MetaRecord.newBuilder()
+                .setFeatureLevelRaised(FeatureLevelRaised.newBuilder().setLevel(level))
+                .build()));
     }
 
     private static void restore(World world, List<BackupItem> items) {

@@ -190,16 +190,21 @@ public final class GroupHost implements AutoCloseable {
     }
 
     ReplacedReplica replaced(GroupId id) {
-return new ReplacedReplica(resources, id, () -> exclusively(id, () -> {
-if (groups.containsKey(id)) { throw new IllegalStateException(id + ": cannot be overwritten"); }
-resources.state().beginErase(id);
-erase(id, resources.commitLog(), resources.state());
-JraftPools.forget(id, resources.options().self());
-return id;
-}));
-}
+        return new ReplacedReplica(
+                resources,
+                id,
+                () -> exclusively(id, () -> {
+                    if (groups.containsKey(id)) {
+                        throw new IllegalStateException(id + ": cannot be overwritten");
+                    }
+                    resources.state().beginErase(id);
+                    erase(id, resources.commitLog(), resources.state());
+                    JraftPools.forget(id, resources.options().self());
+                    return id;
+                }));
+    }
 
-Set<GroupId> takeImported() {
+    Set<GroupId> takeImported() {
         Set<GroupId> taken = new HashSet<>(imported);
         imported.removeAll(taken);
         taken.removeIf(groups::containsKey);

@@ -112,9 +112,11 @@ public final class RaftStore implements AutoCloseable {
     }
 
     /** For a restore that reuses the id of a group. */
-public ReplacedReplica replaced(GroupId id) { return host.replaced(id); }
+    public ReplacedReplica replaced(GroupId id) {
+        return host.replaced(id);
+    }
 
-/** The groups that are not running and whose import began since the last call. They have data to erase if they never start. */
+    /** The groups that are not running and whose import began since the last call. They have data to erase if they never start. */
     public Set<GroupId> takeImported() {
         return host.takeImported();
     }

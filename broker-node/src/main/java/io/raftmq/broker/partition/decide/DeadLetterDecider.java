@@ -174,7 +174,8 @@ public final class DeadLetterDecider {
     void expire(ConsumerGroup group, GroupSettings settings, long time) {
         long keepMs = settings.deadLetterRetentionMs();
         if (keepMs != GroupSettings.FOR_EVER && group.deadLetters().held() > 0) {
-            List<Letter> old = letters(group, MOST_AT_ONCE, pipeline.view().head.pauses().cutoff(time, keepMs));
+            List<Letter> old =
+                    letters(group, MOST_AT_ONCE, pipeline.view().head.pauses().cutoff(time, keepMs));
             if (!old.isEmpty()) {
                 counts.expired += old.size();
                 leave(group, old, pipeline.append(new Drop(group.number(), old), time));

@@ -1,12 +1,12 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.format.RestoreRecord;
 import io.raftmq.broker.partition.format.TransactionRecord.BeginTransactions;
 import io.raftmq.broker.partition.format.TransactionRecord.CheckTransactions;
 import io.raftmq.broker.partition.format.TransactionRecord.EndTransactions;
 import io.raftmq.broker.partition.format.TransactionRecord.ForgetDecisions;
 import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
@@ -41,8 +41,8 @@ final class HalfDecider {
     private static final long MAX_CHECK_BYTES = 1 << 20;
     private static final int RETRY_WHEN_FULL_MS = 1_000;
 
-/** Producers are started only after a restore has ended. */
-private static final long GRACE_AFTER_RESTORE_MS = 3_600_000;
+    /** Producers are started only after a restore has ended. */
+    private static final long GRACE_AFTER_RESTORE_MS = 3_600_000;
 
     private final Pipeline pipeline;
     private final CheckWindow window;
@@ -146,14 +146,18 @@ private static final long GRACE_AFTER_RESTORE_MS = 3_600_000;
     }
 
     /** Ends the pause of a restored partition's deadlines, if there is one. */
-void resumeDeadlines(AppliedTransactions applied, long time) {
-Pauses pauses = pipeline.view().head.pauses();
-if (pauses.isPaused()) {
-List<Long> ids = applied.openFrom(0).stream().filter(open -> open.storedAtMs() <= pauses.last().fromMs()).map(OpenTransaction::id).toList();
-pipeline.append(new RestoreRecord.ResumeDeadlines(GRACE_AFTER_RESTORE_MS, ids), time);
-}}
+    void resumeDeadlines(AppliedTransactions applied, long time) {
+        Pauses pauses = pipeline.view().head.pauses();
+        if (pauses.isPaused()) {
+            List<Long> ids = applied.openFrom(0).stream()
+                    .filter(open -> open.storedAtMs() <= pauses.last().fromMs())
+                    .map(OpenTransaction::id)
+                    .toList();
+            pipeline.append(new RestoreRecord.ResumeDeadlines(GRACE_AFTER_RESTORE_MS, ids), time);
+        }
+    }
 
-/** Rolls back what nobody decided in time; answers how many. */
+    /** Rolls back what nobody decided in time; answers how many. */
     Decision<Integer> decideExpired(long nowMs) {
         Decision.Refused<Integer> refused = pipeline.refused();
         if (refused != null) {
@@ -161,7 +165,9 @@ pipeline.append(new RestoreRecord.ResumeDeadlines(GRACE_AFTER_RESTORE_MS, ids), 
         }
         long time = pipeline.time(nowMs);
         window.tidy(time);
-if (pipeline.view().head.pauses().isPaused()) { return new Decision.Done<>(0); }
+        if (pipeline.view().head.pauses().isPaused()) {
+            return new Decision.Done<>(0);
+        }
         List<OpenTransaction> expired = transactions().expired(time, MAX_ENDS);
         if (expired.isEmpty()) {
             return new Decision.Done<>(0);

@@ -457,7 +457,7 @@ public final class PartitionLeader {
         }
         long time = pipeline.time(nowMs);
         halves.resumeDeadlines(transactions, time);
-spills.releaseDiscarded(time);
+        spills.releaseDiscarded(time);
         for (ConsumerGroup known : pipeline.view().groups.all()) {
             boolean letters = known.deadLetters().held() > 0;
             if (letters || known.outstanding().nextDeadline() <= time) {

@@ -50,7 +50,8 @@ final class TrimDecider {
     private long target(Retention retention, long time) {
         long byAge = retention.maxAgeMs() < 0
                 ? 0
-                : queue.firstWhere(batch -> batch.storeTimeMs() > applied.head.pauses().cutoff(time, retention.maxAgeMs()));
+                : queue.firstWhere(
+                        batch -> batch.storeTimeMs() > applied.head.pauses().cutoff(time, retention.maxAgeMs()));
         long bySize =
                 Math.min(newestBatch(), Math.max(bySize(retention.maxBytes()), byPressure(retention.pressedBelow())));
         // With batches in flight the end is not the end any more when the trim is replayed: keep the newest one then.

@@ -28,9 +28,11 @@ public final class DeadLetterLayout {
 
     private DeadLetterLayout() {}
 
-    public static boolean isLetter(byte[] key) { return key[0] == LETTER; }
+    public static boolean isLetter(byte[] key) {
+        return key[0] == LETTER;
+    }
 
-public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
+    public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
         out.put(key(LETTER, group.number(), letter.number()), DeadLetterCodec.value(letter));
         out.put(byOffset(group.number(), letter.offset(), letter.number()), new byte[0]);
     }

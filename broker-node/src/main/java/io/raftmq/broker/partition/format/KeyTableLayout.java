@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.format;
 
-import java.util.Arrays;
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.Forgettable;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
@@ -8,6 +7,7 @@ import io.raftmq.broker.partition.model.keyed.StoredKeys;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +37,16 @@ public enum KeyTableLayout {
     }
 
     /** When the entry is forgotten, if this is a key of the table's index by time; else 0. */
-public long forgetAtMs(byte[] key) { return key[0] == kind + 1 ? dueOf(key).forgetAtMs() : 0; }
+    public long forgetAtMs(byte[] key) {
+        return key[0] == kind + 1 ? dueOf(key).forgetAtMs() : 0;
+    }
 
-/** Whether the key lies behind all of this table's. */
-public boolean precedes(byte[] key) { return Arrays.compareUnsigned(counted(), key) < 0; }
+    /** Whether the key lies behind all of this table's. */
+    public boolean precedes(byte[] key) {
+        return Arrays.compareUnsigned(counted(), key) < 0;
+    }
 
-public void put(StateWriter out, KeyHash key, long replacedMs, long forgetAtMs, byte[] value) {
+    public void put(StateWriter out, KeyHash key, long replacedMs, long forgetAtMs, byte[] value) {
         if (replacedMs != 0 && replacedMs != forgetAtMs) {
             out.delete(timed(replacedMs, key));
         }

@@ -35,7 +35,8 @@ public sealed interface PartitionRecord
                 DeadLetterRecord,
                 ModeRecord,
                 StoryRecord,
-                SpillRecord, RestoreRecord,
+                SpillRecord,
+                RestoreRecord,
                 HeldRecord,
                 LaneRecord,
                 TransactionRecord {

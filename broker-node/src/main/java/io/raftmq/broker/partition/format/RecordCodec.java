@@ -84,8 +84,10 @@ public final class RecordCodec {
         if (record instanceof Fail r) {
             return DeadLetterCodec.write(r, to);
         }
-        if (record instanceof RestoreRecord r) { return RestoreCodec.write(r, to); }
-if (record instanceof SpillRecord r) {
+        if (record instanceof RestoreRecord r) {
+            return RestoreCodec.write(r, to);
+        }
+        if (record instanceof SpillRecord r) {
             return SpillCodec.write(r, to);
         }
         if (record instanceof StoryRecord r) {
@@ -164,9 +166,9 @@ if (record instanceof SpillRecord r) {
             case RecordType.RESEND -> DeadLetterCodec.readResend(from);
             case RecordType.DROP_LETTERS -> DeadLetterCodec.readDrop(from);
             case RecordType.PAUSE_DEADLINES -> new RestoreRecord.PauseDeadlines(from.varint());
-case RecordType.RESUME_DEADLINES -> RestoreCodec.readResume(from);
-case RecordType.REWIND_CLASSIC -> RestoreCodec.readRewind(from);
-case RecordType.SPILL -> SpillCodec.readSpill(from);
+            case RecordType.RESUME_DEADLINES -> RestoreCodec.readResume(from);
+            case RecordType.REWIND_CLASSIC -> RestoreCodec.readRewind(from);
+            case RecordType.SPILL -> SpillCodec.readSpill(from);
             case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
             case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);

@@ -19,9 +19,9 @@ public final class RecordType {
     static final int PACK_KEYS = 13;
     static final int SKIP_NUMBERS = 95;
     static final int FORGET_ALL_PRODUCERS = 97;
-static final int PAUSE_DEADLINES = 105;
-static final int RESUME_DEADLINES = 106;
-static final int REWIND_CLASSIC = 107;
+    static final int PAUSE_DEADLINES = 105;
+    static final int RESUME_DEADLINES = 106;
+    static final int REWIND_CLASSIC = 107;
     static final int RELEASE = 20;
     static final int FORGET_HELD = 21;
     static final int CARRY = 22;
@@ -106,7 +106,7 @@ static final int REWIND_CLASSIC = 107;
             case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
             case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
             case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;
-case PAUSE_DEADLINES, RESUME_DEADLINES, REWIND_CLASSIC -> FeatureLevel.LOSSLESS_RESTORE;
+            case PAUSE_DEADLINES, RESUME_DEADLINES, REWIND_CLASSIC -> FeatureLevel.LOSSLESS_RESTORE;
             default -> throw new IllegalArgumentException("record type " + type + " has no feature level");
         };
     }

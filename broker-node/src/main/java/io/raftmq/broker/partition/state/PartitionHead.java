@@ -1,17 +1,19 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.RestoreCodec;
-import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ByteSource;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
+import io.raftmq.broker.partition.format.RestoreCodec;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldTotals;
 
 /** The scalars of a partition's state; stored as one value with each entry. */
 public final class PartitionHead {
-    private static final int FORMAT = 1; private static final int PACKS_KEYS = 1; private static final int HAS_PAUSES = 2;
+    private static final int FORMAT = 1;
+    private static final int PACKS_KEYS = 1;
+    private static final int HAS_PAUSES = 2;
 
     private long endOffset;
     private long logStart;
@@ -26,7 +28,8 @@ public final class PartitionHead {
     private long trimmedBytes;
     private long firstIndex;
     private long events;
-    private boolean packsKeys; private Pauses pauses = Pauses.NONE;
+    private boolean packsKeys;
+    private Pauses pauses = Pauses.NONE;
     private final HeldTotals held;
 
     /** The state of a partition in which nothing has happened. */
@@ -55,8 +58,10 @@ public final class PartitionHead {
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
         int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES) : 0;
-packsKeys = (flags & PACKS_KEYS) != 0;
-if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
+        packsKeys = (flags & PACKS_KEYS) != 0;
+        if ((flags & HAS_PAUSES) != 0) {
+            pauses = RestoreCodec.readPauses(from);
+        }
         from.end();
     }
 
@@ -85,8 +90,11 @@ if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
-        if (!pauses.periods().isEmpty()) { return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | (packsKeys ? PACKS_KEYS : 0))).toArray(); }
-// Absent until set: below feature level 3 the bytes must equal those of older nodes.
+        if (!pauses.periods().isEmpty()) {
+            return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | (packsKeys ? PACKS_KEYS : 0)))
+                    .toArray();
+        }
+        // Absent until set: below feature level 3 the bytes must equal those of older nodes.
         return (packsKeys ? to.varint(PACKS_KEYS) : to).toArray();
     }
 
@@ -159,11 +167,15 @@ if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
         return packsKeys;
     }
 
-    public Pauses pauses() { return pauses; }
+    public Pauses pauses() {
+        return pauses;
+    }
 
-void pauses(Pauses value) { pauses = value; }
+    void pauses(Pauses value) {
+        pauses = value;
+    }
 
-void packKeys() {
+    void packKeys() {
         packsKeys = true;
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.RestoreRecord;
 import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
 import io.raftmq.broker.partition.format.DedupeRecord;
@@ -23,6 +22,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.SkipLeases;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
+import io.raftmq.broker.partition.format.RestoreRecord;
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.format.StoryRecord;
@@ -219,8 +219,9 @@ public final class PartitionState {
             forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
         } else if (record instanceof ForgetProducers r) {
             forget(r, changes);
-        } else if (record instanceof RestoreRecord r) { RestoreReplay.apply(r, this, at, changes);
-} else if (record instanceof ModeRecord r) {
+        } else if (record instanceof RestoreRecord r) {
+            RestoreReplay.apply(r, this, at, changes);
+        } else if (record instanceof ModeRecord r) {
             ModeReplay.apply(r, this, at, changes);
         } else if (record instanceof TransactionRecord r) {
             TransactionReplay.apply(r, this, at, changes);

@@ -1,40 +1,52 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.model.group.CommittedOffset;
-import io.raftmq.broker.partition.model.group.ClassicQueue;
-import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.format.RestoreRecord;
+import io.raftmq.broker.partition.model.Pauses;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 
 /** What each {@link RestoreRecord} does to a partition's state. */
 final class RestoreReplay {
-private RestoreReplay() {}
+    private RestoreReplay() {}
 
-static void apply(RestoreRecord record, PartitionState state, PartitionState.At at, Changes changes) {
-Pauses pauses = state.head.pauses();
-if (record instanceof RestoreRecord.PauseDeadlines r) {
-state.head.pauses(pauses.pausedAt(Math.max(r.fromMs(), at.timeMs())));
-} else if (record instanceof RestoreRecord.ResumeDeadlines r) { resume(r, state, at.timeMs(), changes);
-} else if (record instanceof RestoreRecord.RewindClassic r) { rewind(r, state, changes);
-} else { throw PartitionState.noReplayFor(record); }
+    static void apply(RestoreRecord record, PartitionState state, PartitionState.At at, Changes changes) {
+        Pauses pauses = state.head.pauses();
+        if (record instanceof RestoreRecord.PauseDeadlines r) {
+            state.head.pauses(pauses.pausedAt(Math.max(r.fromMs(), at.timeMs())));
+        } else if (record instanceof RestoreRecord.ResumeDeadlines r) {
+            resume(r, state, at.timeMs(), changes);
+        } else if (record instanceof RestoreRecord.RewindClassic r) {
+            rewind(r, state, changes);
+        } else {
+            throw PartitionState.noReplayFor(record);
+        }
+    }
+
+    private static void resume(
+            RestoreRecord.ResumeDeadlines record, PartitionState state, long timeMs, Changes changes) {
+        Pauses pauses = state.head.pauses();
+        state.head.pauses(pauses.resumedAt(timeMs));
+        for (long id : record.transactions()) {
+            OpenTransaction open = state.transactions.open(id);
+            if (open != null && pauses.isPaused()) {
+                long leftMs = Math.max(
+                        record.graceMs(), open.expiresAtMs() - pauses.last().fromMs());
+                OpenTransaction extended = open.expiringAt(timeMs + leftMs);
+                state.transactions.put(extended);
+                changes.transactionPut(extended);
+            }
+        }
+    }
+
+    private static void rewind(RestoreRecord.RewindClassic record, PartitionState state, Changes changes) {
+        for (ConsumerGroup group : state.groups.held()) {
+            CommittedOffset committed = group.committed();
+            long offset = Math.max(state.head.logStart(), record.offsets().getOrDefault(group.name(), 0L));
+            if (committed != null && committed.epoch() == ClassicQueue.EPOCH && committed.offset() > offset) {
+                group.commit(committed.resetTo(offset), group.committedMs(), changes);
+            }
+        }
+    }
 }
-
-private static void resume(RestoreRecord.ResumeDeadlines record, PartitionState state, long timeMs, Changes changes) {
-Pauses pauses = state.head.pauses();
-state.head.pauses(pauses.resumedAt(timeMs));
-for (long id : record.transactions()) {
-OpenTransaction open = state.transactions.open(id);
-if (open != null && pauses.isPaused()) {
-long leftMs = Math.max(record.graceMs(), open.expiresAtMs() - pauses.last().fromMs());
-OpenTransaction extended = open.expiringAt(timeMs + leftMs);
-state.transactions.put(extended);
-changes.transactionPut(extended);
-}}}
-
-private static void rewind(RestoreRecord.RewindClassic record, PartitionState state, Changes changes) {
-for (ConsumerGroup group : state.groups.held()) {
-CommittedOffset committed = group.committed();
-long offset = Math.max(state.head.logStart(), record.offsets().getOrDefault(group.name(), 0L));
-if (committed != null && committed.epoch() == ClassicQueue.EPOCH && committed.offset() > offset) { group.commit(committed.resetTo(offset), group.committedMs(), changes); }
-}}}

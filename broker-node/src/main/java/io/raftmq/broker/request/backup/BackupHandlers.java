@@ -1,18 +1,15 @@
 package io.raftmq.broker.request.backup;
 
-import io.raftmq.client.wire.proto.RestoreSurveyRequest;
-import io.raftmq.broker.partition.StateSurvey;
-import io.raftmq.broker.partition.model.group.ClassicQueue;
-import io.raftmq.broker.host.PartitionHost;
-import io.raftmq.broker.partition.model.group.CommittedOffset;
-import io.raftmq.client.wire.proto.ClassicOffsets;
-import io.raftmq.broker.partition.query.GroupStandings;
-import io.raftmq.client.wire.proto.RestorePartition;
 import com.google.protobuf.MessageLite;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.host.DiskWatch;
+import io.raftmq.broker.host.PartitionHost;
+import io.raftmq.broker.partition.StateSurvey;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
@@ -23,7 +20,10 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupStep;
+import io.raftmq.client.wire.proto.ClassicOffsets;
+import io.raftmq.client.wire.proto.RestorePartition;
 import io.raftmq.client.wire.proto.RestoreReplicaRequest;
+import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.api.LogFullException;
@@ -50,20 +50,27 @@ public final class BackupHandlers implements AutoCloseable {
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private final PartitionLookup lookup;
     private final ExportSessions exports;
-    private final ImportSessions imports; private final Replacements replacements;
+    private final ImportSessions imports;
+    private final Replacements replacements;
 
     public BackupHandlers(NodeServices node, RaftStore store, PeerAddress self, DiskWatch disk, PartitionHost host) {
         this.lookup = PartitionLookup.of(node);
         this.exports = new ExportSessions(store, disk::isShort, node.monotonicNanos());
         this.imports = new ImportSessions(store, self, node.meta()::image, disk, node.monotonicNanos());
-this.replacements = new Replacements(store, host, node, imports);
+        this.replacements = new Replacements(store, host, node, imports);
     }
 
     public void register(Map<ApiKey, ApiHandler> table) {
         table.put(ApiKey.BACKUP_PARTITION, this::backUp);
-        table.put(ApiKey.RESTORE_SURVEY, call -> { RestoreSurveyRequest request = call.header(RestoreSurveyRequest.parser()); run(call, () -> StateSurvey.count(request, System.currentTimeMillis())); });
-table.put(ApiKey.RESTORE_PREPARE, call -> { RestorePartition request = call.header(RestorePartition.parser()); run(call, () -> replacements.serve(request)); });
-table.put(ApiKey.RESTORE_REPLICA, call -> {
+        table.put(ApiKey.RESTORE_SURVEY, call -> {
+            RestoreSurveyRequest request = call.header(RestoreSurveyRequest.parser());
+            run(call, () -> StateSurvey.count(request, System.currentTimeMillis()));
+        });
+        table.put(ApiKey.RESTORE_PREPARE, call -> {
+            RestorePartition request = call.header(RestorePartition.parser());
+            run(call, () -> replacements.serve(request));
+        });
+        table.put(ApiKey.RESTORE_REPLICA, call -> {
             RestoreReplicaRequest request = call.header(RestoreReplicaRequest.parser());
             run(call, () -> imports.serve(request));
         });
@@ -78,11 +85,13 @@ table.put(ApiKey.RESTORE_REPLICA, call -> {
         if (request.getStep() == BackupStep.BACKUP_BEGIN) {
             // The snapshot then holds everything that was acknowledged before the request.
             partition.submitAfterReadBarrier(call, leader -> {
-                long timeMs = leader.nowMs(); ClassicOffsets classic = classicOffsets(leader.machine().groups());
+                long timeMs = leader.nowMs();
+                ClassicOffsets classic = classicOffsets(leader.machine().groups());
                 run(
                         call,
                         () -> exports.serve(request).toBuilder()
-                                .setTimeMs(timeMs).setClassic(classic)
+                                .setTimeMs(timeMs)
+                                .setClassic(classic)
                                 .build());
             });
         } else {
@@ -91,16 +100,18 @@ table.put(ApiKey.RESTORE_REPLICA, call -> {
     }
 
     private static ClassicOffsets classicOffsets(GroupStandings groups) {
-ClassicOffsets.Builder offsets = ClassicOffsets.newBuilder();
-for (String group : groups.names()) {
-CommittedOffset committed = groups.committed(group);
-// A reset or a migration stores an offset without an epoch, from which a classic group may continue.
-if (committed != null && committed.epoch() <= ClassicQueue.EPOCH && committed.offset() >= 0) { offsets.addGroupsBuilder().setGroup(group).setOffset(committed.offset()); }
-}
-return offsets.build();
-}
+        ClassicOffsets.Builder offsets = ClassicOffsets.newBuilder();
+        for (String group : groups.names()) {
+            CommittedOffset committed = groups.committed(group);
+            // A reset or a migration stores an offset without an epoch, from which a classic group may continue.
+            if (committed != null && committed.epoch() <= ClassicQueue.EPOCH && committed.offset() >= 0) {
+                offsets.addGroupsBuilder().setGroup(group).setOffset(committed.offset());
+            }
+        }
+        return offsets.build();
+    }
 
-private void run(Call call, Supplier<MessageLite> work) {
+    private void run(Call call, Supplier<MessageLite> work) {
         if (!waiting.tryAcquire()) {
             call.fail(Failures.of(ErrorCode.BUSY, "too many backup and restore requests are waiting", RETRY_MS));
             return;

@@ -1,10 +1,6 @@
 package io.raftmq.broker.request.backup;
 
-import java.nio.ByteBuffer;
 import io.raftmq.broker.host.DiskWatch;
-import java.util.Map;
-import java.util.HashMap;
-import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.broker.partition.PartitionJumps;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.BackupEntry;
@@ -17,6 +13,7 @@ import io.raftmq.client.wire.proto.RestoreReplicaResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.api.LogRecord;
@@ -24,15 +21,17 @@ import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.ReplicaImport;
 import io.raftmq.store.raft.ReplicaPoint;
 import io.raftmq.store.state.StateException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The steps of RESTORE_REPLICA. Only a partition that is marked as being restored is written to, and only below the trim mark. Not thread-safe. */
 final class ImportSessions {
     private static final int MAX_GROUP_NAME = 1_024;
-private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDefaultInstance();
+    private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDefaultInstance();
     private static final RestoreReplicaResponse COMPLETE =
             RestoreReplicaResponse.newBuilder().setComplete(true).build();
     private static final RestoreReplicaResponse LOST =
@@ -40,12 +39,16 @@ private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDef
 
     private static final class Session {
         final long id;
-        final long term; final ByteBuffer lastEntry;
+        final long term;
+        final ByteBuffer lastEntry;
         final ReplicaImport replica;
         final BackupEntryDecoder entries = new BackupEntryDecoder();
-        long received; long stateBytes;
+        long received;
+        long stateBytes;
 
-        Session(long id, long term, ByteBuffer lastEntry, ReplicaImport replica) { this.term = term; this.lastEntry = lastEntry;
+        Session(long id, long term, ByteBuffer lastEntry, ReplicaImport replica) {
+            this.term = term;
+            this.lastEntry = lastEntry;
             this.id = id;
             this.replica = replica;
         }
@@ -58,11 +61,7 @@ private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDef
     private final Sessions<GroupId, Session> sessions;
 
     ImportSessions(
-            RaftStore store,
-            PeerAddress self,
-            Supplier<MetadataImage> image,
-            DiskWatch disk,
-            LongSupplier nanos) {
+            RaftStore store, PeerAddress self, Supplier<MetadataImage> image, DiskWatch disk, LongSupplier nanos) {
         this.store = store;
         this.self = self;
         this.image = image;
@@ -86,8 +85,8 @@ private static final RestoreReplicaResponse MORE = RestoreReplicaResponse.getDef
                     from.getFirstIndex(), from.getPriorTerm(), from.getAppliedIndex(), from.getAppliedTerm());
             GroupId source = new GroupId(from.getTopicUid(), from.getPartition());
             long term = request.getTerm() > 0 ? request.getTerm() : point.appliedTerm() + PartitionJumps.TERMS;
-ByteBuffer lastEntry = lastEntry(request);
-sessions.open(
+            ByteBuffer lastEntry = lastEntry(request);
+            sessions.open(
                     id,
                     () -> new Session(
                             request.getSession(), term, lastEntry, store.beginImport(id, source, point, voters)));
@@ -98,10 +97,15 @@ sessions.open(
             return LOST;
         }
         // The state is written twice: to a file, and at the end to the database.
-long bytes = request.getStep() == BackupStep.BACKUP_END ? session.stateBytes : request.getData().size();
-if (bytes > 0 && !disk.admitsCopy(bytes)) {
-throw new InvalidRequestException(ErrorCode.DISK_FULL, "the node at " + self.host() + " has no room left below disk.trim.percent: add space"); }
-try {
+        long bytes = request.getStep() == BackupStep.BACKUP_END
+                ? session.stateBytes
+                : request.getData().size();
+        if (bytes > 0 && !disk.admitsCopy(bytes)) {
+            throw new InvalidRequestException(
+                    ErrorCode.DISK_FULL,
+                    "the node at " + self.host() + " has no room left below disk.trim.percent: add space");
+        }
+        try {
             return request.getStep() == BackupStep.BACKUP_END ? commit(id, session) : append(session, request);
         } catch (RuntimeException e) {
             sessions.end(id); // a piece may have been written in part
@@ -112,9 +116,11 @@ try {
         }
     }
 
-    void end(GroupId id) { sessions.end(id); }
+    void end(GroupId id) {
+        sessions.end(id);
+    }
 
-void sweep() {
+    void sweep() {
         sessions.endExpired();
     }
 
@@ -123,16 +129,23 @@ void sweep() {
     }
 
     /** Depends on the request alone, since all replicas must get the same entry. */
-private ByteBuffer lastEntry(RestoreReplicaRequest request) {
-if ((request.getPausedMs() > 0 || request.hasRewind()) && image.get().featureLevel() < FeatureLevel.LOSSLESS_RESTORE) {
-throw new InvalidRequestException(ErrorCode.FEATURE_LEVEL, "this restore requires feature level " + FeatureLevel.LOSSLESS_RESTORE); }
-Map<String, Long> rewind = new HashMap<>();
-request.getRewind().getGroupsList().forEach(each -> rewind.put(each.getGroup(), each.getOffset()));
+    private ByteBuffer lastEntry(RestoreReplicaRequest request) {
+        if ((request.getPausedMs() > 0 || request.hasRewind())
+                && image.get().featureLevel() < FeatureLevel.LOSSLESS_RESTORE) {
+            throw new InvalidRequestException(
+                    ErrorCode.FEATURE_LEVEL, "this restore requires feature level " + FeatureLevel.LOSSLESS_RESTORE);
+        }
+        Map<String, Long> rewind = new HashMap<>();
+        request.getRewind().getGroupsList().forEach(each -> rewind.put(each.getGroup(), each.getOffset()));
 
-InvalidRequestException.require(rewind.entrySet().stream().allMatch(each -> each.getKey().length() <= MAX_GROUP_NAME && each.getValue() >= 0), "a group's name or offset is invalid");
-return PartitionJumps.entryAfterRestore(request.getPausedMs(), request.hasRewind() ? rewind : null); }
+        InvalidRequestException.require(
+                rewind.entrySet().stream()
+                        .allMatch(each -> each.getKey().length() <= MAX_GROUP_NAME && each.getValue() >= 0),
+                "a group's name or offset is invalid");
+        return PartitionJumps.entryAfterRestore(request.getPausedMs(), request.hasRewind() ? rewind : null);
+    }
 
-private RestoreReplicaResponse commit(GroupId id, Session session) {
+    private RestoreReplicaResponse commit(GroupId id, Session session) {
         session.replica.commit(session.term, session.lastEntry);
         sessions.end(id);
         return COMPLETE;
@@ -145,7 +158,7 @@ private RestoreReplicaResponse commit(GroupId id, Session session) {
         }
         if (request.getStep() == BackupStep.BACKUP_STATE) {
             session.stateBytes += request.getData().size();
-session.replica.appendState(request.getData().toByteArray());
+            session.replica.appendState(request.getData().toByteArray());
         } else {
             session.replica.appendLog(session.entries.add(request.getData().asReadOnlyByteBuffer()).stream()
                     .map(ImportSessions::record)
@@ -173,7 +186,13 @@ session.replica.appendState(request.getData().toByteArray());
             throw new InvalidRequestException(
                     ErrorCode.NOT_READY, "this node does not know the topic with uid " + id.topicUid() + " yet");
         }
-        InvalidRequestException.require(term == 0 ? topic.restoring() : topic.restoreOf(id.partition()).filter(restore -> restore.term() == term).isPresent(), "topic " + topic.name() + " is not being restored");
+        InvalidRequestException.require(
+                term == 0
+                        ? topic.restoring()
+                        : topic.restoreOf(id.partition())
+                                .filter(restore -> restore.term() == term)
+                                .isPresent(),
+                "topic " + topic.name() + " is not being restored");
         List<PeerAddress> voters = now.partition(id).stream()
                 .flatMap(partition -> partition.replicas().stream())
                 .map(Replica::peer)

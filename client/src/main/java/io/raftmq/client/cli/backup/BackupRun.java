@@ -1,30 +1,25 @@
 package io.raftmq.client.cli.backup;
 
-import java.nio.file.FileStore;
-import io.raftmq.client.objectstore.DirectoryStore;
-import java.util.HashMap;
-import io.raftmq.client.wire.proto.NodeReport;
-import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.BadBackupException;
-import io.raftmq.client.FailureCode;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
+import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupTopic;
+import io.raftmq.client.wire.proto.NodeReport;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Takes one backup: the partitions, then the metadata. The manifest is written last, and names the partitions that could not be read. */
 public final class BackupRun {
@@ -51,56 +46,82 @@ public final class BackupRun {
         users(before, skipUsers); // a missing permission shows now, and not after hours
         try (StoreLock lock = StoreLock.acquire(store, StoreLock.CREATE, Clock.systemUTC())) {
             Map<PartitionId, BackupPartition> newest = earlier(clusterId);
-Map<PartitionId, BackupPartition> earlier = full ? Map.of() : newest;
-try (Unfinished unfinished = new Unfinished(store, clusterId, full, warn)) {
-Map<PartitionId, BackupPartition> bases = new HashMap<>(earlier);
-bases.putAll(unfinished.partitions());
-PartitionBackup copier = new PartitionBackup(cluster, store, lock, transfer, clusterId, room(bases), unfinished);
-ClusterCopy copy = new ClusterCopy(cluster, copier, transfer, bases);
+            Map<PartitionId, BackupPartition> earlier = full ? Map.of() : newest;
+            try (Unfinished unfinished = new Unfinished(store, clusterId, full, warn)) {
+                Map<PartitionId, BackupPartition> bases = new HashMap<>(earlier);
+                bases.putAll(unfinished.partitions());
+                PartitionBackup copier =
+                        new PartitionBackup(cluster, store, lock, transfer, clusterId, room(bases), unfinished);
+                ClusterCopy copy = new ClusterCopy(cluster, copier, transfer, bases);
 
-copy.run();
-for (PartitionId gap : copy.gaps.keySet()) {
-BackupPartition older = earlier.get(gap);
-if (older != null && copier.isStored(older)) { copy.partitions.add(older); }
-}
-BackupManifest manifest = manifest(started, copy, skipUsers);
-byte[] content = ManifestFormat.encode(manifest);
-lock.check();
-store.put(ManifestFormat.PREFIX + manifest.getId(), content);
-unfinished.clear();
-return new Result(manifest, copier.writtenBytes());
-}}}
-
-private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) {
-// Read last, so that it has every producer id, group version and owner epoch that a partition has.
-BackupMetadataResponse after = cluster.metadata();
-List<BackupTopic> topics = after.getTopicsList().stream().filter(topic -> !topic.getRestoring() && !copy.unopened.contains(topic.getUid())).toList();
-Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
-return BackupManifest.newBuilder().setId(ManifestFormat.newId(started)).setStartedMs(started.toEpochMilli()).setFinishedMs(System.currentTimeMillis())
-.setCluster(after.getCluster()).addAllTopics(topics).addAllItems(after.getItemsList()).addAllUsers(users(after, skipUsers))
-.addAllPartitions(copy.partitions.stream().filter(each -> uids.contains(each.getPoint().getTopicUid())).toList())
-.addAllGaps(copy.gaps.values().stream().filter(gap -> uids.contains(gap.getTopicUid())).toList())
-.setGroupTopicsLast(true).build();
-}
-
-/** Refuses a directory that cannot even hold the messages beyond those that it has. */
-private StoreRoom room(Map<PartitionId, BackupPartition> bases) throws IOException {
-if (!(store instanceof DirectoryStore directory)) { return StoreRoom.UNLIMITED; }
-FileStore disk = directory.fileSystem();
-List<NodeReport> nodes = cluster.reports();
-StoreRoom room = StoreRoom.of(store.toString(), disk.getTotalSpace(), disk::getUsableSpace, nodes, cluster::trimPercent, cluster.timeout());
-Map<PartitionId, Long> needed = new HashMap<>();
-nodes.forEach(node -> node.getPartitionsList().forEach(led -> needed.put(new PartitionId(led.getTopicUid(), led.getPartition()), led.getBytes())));
-bases.forEach((id, base) -> needed.computeIfPresent(id, (same, bytes) -> Math.max(0, bytes - Backups.bytes(List.of(base)))));
-room.require(needed.values().stream().mapToLong(Long::longValue).sum());
-return room;
-}
-
-private List<AlterUserRequest> users(BackupMetadataResponse metadata, boolean skip) {
-        return skip || metadata.getCluster().getUsers() == 0 ? List.of() : cluster.users();
+                copy.run();
+                for (PartitionId gap : copy.gaps.keySet()) {
+                    BackupPartition older = earlier.get(gap);
+                    if (older != null && copier.isStored(older)) {
+                        copy.partitions.add(older);
+                    }
+                }
+                BackupManifest manifest = manifest(started, copy, skipUsers);
+                byte[] content = ManifestFormat.encode(manifest);
+                lock.check();
+                store.put(ManifestFormat.PREFIX + manifest.getId(), content);
+                unfinished.clear();
+                return new Result(manifest, copier.writtenBytes());
+            }
+        }
     }
 
-    
+    private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) {
+        // Read last, so that it has every producer id, group version and owner epoch that a partition has.
+        BackupMetadataResponse after = cluster.metadata();
+        List<BackupTopic> topics = after.getTopicsList().stream()
+                .filter(topic -> !topic.getRestoring() && !copy.unopened.contains(topic.getUid()))
+                .toList();
+        Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
+        return BackupManifest.newBuilder()
+                .setId(ManifestFormat.newId(started))
+                .setStartedMs(started.toEpochMilli())
+                .setFinishedMs(System.currentTimeMillis())
+                .setCluster(after.getCluster())
+                .addAllTopics(topics)
+                .addAllItems(after.getItemsList())
+                .addAllUsers(users(after, skipUsers))
+                .addAllPartitions(copy.partitions.stream()
+                        .filter(each -> uids.contains(each.getPoint().getTopicUid()))
+                        .toList())
+                .addAllGaps(copy.gaps.values().stream()
+                        .filter(gap -> uids.contains(gap.getTopicUid()))
+                        .toList())
+                .setGroupTopicsLast(true)
+                .build();
+    }
+
+    /** Refuses a directory that cannot even hold the messages beyond those that it has. */
+    private StoreRoom room(Map<PartitionId, BackupPartition> bases) throws IOException {
+        if (!(store instanceof DirectoryStore directory)) {
+            return StoreRoom.UNLIMITED;
+        }
+        FileStore disk = directory.fileSystem();
+        List<NodeReport> nodes = cluster.reports();
+        StoreRoom room = StoreRoom.of(
+                store.toString(),
+                disk.getTotalSpace(),
+                disk::getUsableSpace,
+                nodes,
+                cluster::trimPercent,
+                cluster.timeout());
+        Map<PartitionId, Long> needed = new HashMap<>();
+        nodes.forEach(node -> node.getPartitionsList()
+                .forEach(led -> needed.put(new PartitionId(led.getTopicUid(), led.getPartition()), led.getBytes())));
+        bases.forEach((id, base) ->
+                needed.computeIfPresent(id, (same, bytes) -> Math.max(0, bytes - Backups.bytes(List.of(base)))));
+        room.require(needed.values().stream().mapToLong(Long::longValue).sum());
+        return room;
+    }
+
+    private List<AlterUserRequest> users(BackupMetadataResponse metadata, boolean skip) {
+        return skip || metadata.getCluster().getUsers() == 0 ? List.of() : cluster.users();
+    }
 
     /** The partitions of the newest backup that can be read. */
     private Map<PartitionId, BackupPartition> earlier(String clusterId) throws IOException {

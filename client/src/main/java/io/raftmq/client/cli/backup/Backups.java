@@ -1,7 +1,7 @@
 package io.raftmq.client.cli.backup;
 
-import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;

@@ -1,33 +1,53 @@
 package io.raftmq.client.cli.backup;
 
-import java.time.Instant;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupTopic;
+import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A partition that an incomplete backup could not save.
  *
  * @param olderCopy when the copy that stands in for it was taken; null if there is none
  */
-public record Gap(String topic, int partition, String reason, @Nullable Instant olderCopy) {
-private static final int MAX_NAMED = 10;
+public record Gap(
+        String topic,
+        int partition,
+        String reason,
+        @Nullable Instant olderCopy) {
+    private static final int MAX_NAMED = 10;
 
-public static List<Gap> in(BackupManifest manifest) {
-Map<PartitionId, BackupPartition> copies = PartitionId.index(manifest.getPartitionsList());
-Map<Long, String> names = manifest.getTopicsList().stream().collect(Collectors.toMap(BackupTopic::getUid, BackupTopic::getName));
-return manifest.getGapsList().stream().map(gap -> {
-BackupPartition copy = copies.get(PartitionId.of(gap));
-return new Gap(names.getOrDefault(gap.getTopicUid(), ""), gap.getPartition(), gap.getReason(), copy == null ? null : Instant.ofEpochMilli(copy.getTimeMs()));
-}).toList();
-}
+    public static List<Gap> in(BackupManifest manifest) {
+        Map<PartitionId, BackupPartition> copies = PartitionId.index(manifest.getPartitionsList());
+        Map<Long, String> names =
+                manifest.getTopicsList().stream().collect(Collectors.toMap(BackupTopic::getUid, BackupTopic::getName));
+        return manifest.getGapsList().stream()
+                .map(gap -> {
+                    BackupPartition copy = copies.get(PartitionId.of(gap));
+                    return new Gap(
+                            names.getOrDefault(gap.getTopicUid(), ""),
+                            gap.getPartition(),
+                            gap.getReason(),
+                            copy == null ? null : Instant.ofEpochMilli(copy.getTimeMs()));
+                })
+                .toList();
+    }
 
-public static String summary(BackupManifest manifest, List<Gap> gaps) {
-return "backup " + manifest.getId() + " is incomplete: " + gaps.stream().limit(MAX_NAMED).map(Gap::toString).collect(Collectors.joining("; "))
-+ (gaps.size() > MAX_NAMED ? "; raftmq backup list --json names " + (gaps.size() - MAX_NAMED) + " more" : ""); }
+    public static String summary(BackupManifest manifest, List<Gap> gaps) {
+        return "backup " + manifest.getId() + " is incomplete: "
+                + gaps.stream().limit(MAX_NAMED).map(Gap::toString).collect(Collectors.joining("; "))
+                + (gaps.size() > MAX_NAMED
+                        ? "; raftmq backup list --json names " + (gaps.size() - MAX_NAMED) + " more"
+                        : "");
+    }
 
-@Override public String toString() { return "partition " + partition + " of topic " + topic + (olderCopy == null ? " is missing" : " is as of " + olderCopy) + " (" + reason + ")"; }
+    @Override
+    public String toString() {
+        return "partition " + partition + " of topic " + topic
+                + (olderCopy == null ? " is missing" : " is as of " + olderCopy) + " (" + reason + ")";
+    }
 }

@@ -1,9 +1,9 @@
 package io.raftmq.client.cli.backup;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.Sha256;
-import io.raftmq.client.objectstore.BadBackupException;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
@@ -28,9 +28,9 @@ final class ManifestFormat {
     static final int MAX_BYTES = 256 << 20;
 
     private static final byte[] MAGIC = "RMQBAK\r\n".getBytes(StandardCharsets.US_ASCII);
-    
-/** Only an incomplete backup has version 2, so that a tool of 0.2.0 does not take it for a complete one. */
-private static final int VERSION = 2;
+
+    /** Only an incomplete backup has version 2, so that a tool of 0.2.0 does not take it for a complete one. */
+    private static final int VERSION = 2;
 
     private static final int HEADER_BYTES = 12;
     private static final DateTimeFormatter TIME =
@@ -59,14 +59,17 @@ private static final int VERSION = 2;
 
     static BackupManifest decode(String id, byte[] content) throws BadBackupException {
         String name = "manifest " + PREFIX + id;
-BackupManifest manifest = parse(name, content);
-if (!manifest.getId().equals(id)) { throw new BadBackupException(name, "is the manifest of another backup, " + manifest.getId());
-} else if (!manifest.getPartitionsList().stream().allMatch(ManifestFormat::isWhole)) { throw new BadBackupException(name, "is damaged: a partition's chunks do not cover its log"); }
-return manifest;
-}
+        BackupManifest manifest = parse(name, content);
+        if (!manifest.getId().equals(id)) {
+            throw new BadBackupException(name, "is the manifest of another backup, " + manifest.getId());
+        } else if (!manifest.getPartitionsList().stream().allMatch(ManifestFormat::isWhole)) {
+            throw new BadBackupException(name, "is damaged: a partition's chunks do not cover its log");
+        }
+        return manifest;
+    }
 
-/** Also reads the manifest of an unfinished backup. */
-static BackupManifest parse(String name, byte[] content) throws BadBackupException {
+    /** Also reads the manifest of an unfinished backup. */
+    static BackupManifest parse(String name, byte[] content) throws BadBackupException {
         int known = Math.min(content.length, MAGIC.length);
         int length = content.length - Sha256.BYTES;
         if (!Arrays.equals(content, 0, known, MAGIC, 0, known)) {
@@ -86,8 +89,6 @@ static BackupManifest parse(String name, byte[] content) throws BadBackupExcepti
             throw new BadBackupException(name, "is damaged: " + e.getMessage());
         }
     }
-
-    
 
     private static boolean isWhole(BackupPartition partition) {
         BackupPoint point = partition.getPoint();

@@ -1,14 +1,11 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import io.raftmq.client.RaftMqException;
+import com.google.protobuf.ByteString;
 import io.raftmq.client.FailureCode;
-import io.raftmq.client.wire.proto.ClassicOffsets;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
-import com.google.protobuf.ByteString;
-import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.BackupEntryDecoder;
 import io.raftmq.client.wire.proto.BackupChunk;
@@ -18,6 +15,7 @@ import io.raftmq.client.wire.proto.BackupPartitionResponse;
 import io.raftmq.client.wire.proto.BackupPoint;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.BackupTopic;
+import io.raftmq.client.wire.proto.ClassicOffsets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +40,20 @@ final class PartitionBackup {
     private final StoreLock lock;
     private final Transfer transfer;
     private final String clusterId;
-    private final StoreRoom room; private final Unfinished unfinished;
-private long writtenBytes;
+    private final StoreRoom room;
+    private final Unfinished unfinished;
+    private long writtenBytes;
 
-    PartitionBackup(BackupCalls cluster, ObjectStore store, StoreLock lock, Transfer transfer, String clusterId, StoreRoom room, Unfinished unfinished) { this.room = room; this.unfinished = unfinished;
+    PartitionBackup(
+            BackupCalls cluster,
+            ObjectStore store,
+            StoreLock lock,
+            Transfer transfer,
+            String clusterId,
+            StoreRoom room,
+            Unfinished unfinished) {
+        this.room = room;
+        this.unfinished = unfinished;
         this.cluster = cluster;
         this.store = store;
         this.lock = lock;
@@ -80,29 +90,39 @@ private long writtenBytes;
         } finally {
             cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build());
         }
-        throw new RaftMqException(FailureCode.TIMED_OUT, true, false, "it lost its leader or its oldest messages " + ATTEMPTS
-                + " times while it was read: check the nodes' disks and the store's speed, or raise --rate");
+        throw new RaftMqException(
+                FailureCode.TIMED_OUT,
+                true,
+                false,
+                "it lost its leader or its oldest messages " + ATTEMPTS
+                        + " times while it was read: check the nodes' disks and the store's speed, or raise --rate");
     }
 
     /** Where the classic groups stand now; empty if the leader is of 0.2.0. */
-Optional<ClassicOffsets> classicOffsets(BackupTopic topic, int partition) throws IOException {
-Copy copy = new Copy(topic, partition);
-try {
-BackupPartitionResponse begun = copy.call(copy.request(BackupStep.BACKUP_BEGIN));
-return begun.hasClassic() ? Optional.of(begun.getClassic()) : Optional.empty();
-} finally { cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build()); }
-}
+    Optional<ClassicOffsets> classicOffsets(BackupTopic topic, int partition) throws IOException {
+        Copy copy = new Copy(topic, partition);
+        try {
+            BackupPartitionResponse begun = copy.call(copy.request(BackupStep.BACKUP_BEGIN));
+            return begun.hasClassic() ? Optional.of(begun.getClassic()) : Optional.empty();
+        } finally {
+            cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build());
+        }
+    }
 
-/** Whether the store still has all chunks of a partition of an earlier backup. */
-boolean isStored(BackupPartition earlier) throws IOException { return storedChunks(earlier).containsAll(Backups.chunks(earlier)); }
+    /** Whether the store still has all chunks of a partition of an earlier backup. */
+    boolean isStored(BackupPartition earlier) throws IOException {
+        return storedChunks(earlier).containsAll(Backups.chunks(earlier));
+    }
 
-private Set<BackupChunk> storedChunks(BackupPartition earlier) throws IOException {
-ChunkFormat format = new ChunkFormat(clusterId, earlier.getPoint());
-Map<String, Long> sizes = store.list(format.prefix());
-return Backups.chunks(earlier).stream().filter(chunk -> sizes.getOrDefault(format.key(chunk), 0L) == chunk.getSize()).collect(Collectors.toSet());
-}
+    private Set<BackupChunk> storedChunks(BackupPartition earlier) throws IOException {
+        ChunkFormat format = new ChunkFormat(clusterId, earlier.getPoint());
+        Map<String, Long> sizes = store.list(format.prefix());
+        return Backups.chunks(earlier).stream()
+                .filter(chunk -> sizes.getOrDefault(format.key(chunk), 0L) == chunk.getSize())
+                .collect(Collectors.toSet());
+    }
 
-private final class Copy {
+    private final class Copy {
         final BackupPartition.Builder result = BackupPartition.newBuilder();
         private final BackupTopic topic;
         private final int partition;
@@ -122,7 +142,8 @@ private final class Copy {
         }
 
         /** Starts from those chunks of an earlier backup that the store still has. */
-        void takeOver(BackupPartition earlier) throws IOException { stored.addAll(storedChunks(earlier));
+        void takeOver(BackupPartition earlier) throws IOException {
+            stored.addAll(storedChunks(earlier));
             result.setPoint(earlier.getPoint())
                     .addAllLog(earlier.getLogList().stream()
                             .takeWhile(stored::contains)
@@ -216,14 +237,14 @@ private final class Copy {
         }
 
         private void put(ChunkFormat.Encoded encoded, Consumer<BackupChunk> list) throws IOException {
-BackupChunk chunk = encoded.chunk();
-list.accept(chunk);
-if (stored.add(chunk)) {
-room.await(chunk.getSize());
-store.put(format.key(chunk), encoded.content().array());
-writtenBytes += chunk.getSize();
-unfinished.advanced(result.build(), chunk.getSize());
-}
+            BackupChunk chunk = encoded.chunk();
+            list.accept(chunk);
+            if (stored.add(chunk)) {
+                room.await(chunk.getSize());
+                store.put(format.key(chunk), encoded.content().array());
+                writtenBytes += chunk.getSize();
+                unfinished.advanced(result.build(), chunk.getSize());
+            }
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.HashSet;
-import java.util.ArrayList;
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,17 +35,23 @@ public final class Prune {
         List<String> ids = backups.ids();
         int first = Math.max(0, ids.size() - keep);
         List<String> kept = new ArrayList<>();
-// Beyond that number stay the newest complete backup, and any with the last copy of a partition.
-Set<PartitionId> lacking = new HashSet<>();
-boolean complete = false;
-for (int i = ids.size() - 1; i >= 0 && (i >= first || !complete); i--) {
-BackupManifest manifest = backups.manifest(ids.get(i));
-if (kept.isEmpty()) { manifest.getGapsList().forEach(gap -> lacking.add(PartitionId.of(gap))); }
-boolean hasLastCopy = lacking.removeAll(PartitionId.index(manifest.getPartitionsList()).keySet());
-complete |= manifest.getGapsCount() == 0;
-if (i >= first || complete || hasLastCopy) { kept.add(0, ids.get(i)); }
-}
-return summary(ids.stream().filter(id -> !kept.contains(id)).toList(), kept, unused(kept)); }
+        // Beyond that number stay the newest complete backup, and any with the last copy of a partition.
+        Set<PartitionId> lacking = new HashSet<>();
+        boolean complete = false;
+        for (int i = ids.size() - 1; i >= 0 && (i >= first || !complete); i--) {
+            BackupManifest manifest = backups.manifest(ids.get(i));
+            if (kept.isEmpty()) {
+                manifest.getGapsList().forEach(gap -> lacking.add(PartitionId.of(gap)));
+            }
+            boolean hasLastCopy = lacking.removeAll(
+                    PartitionId.index(manifest.getPartitionsList()).keySet());
+            complete |= manifest.getGapsCount() == 0;
+            if (i >= first || complete || hasLastCopy) {
+                kept.add(0, ids.get(i));
+            }
+        }
+        return summary(ids.stream().filter(id -> !kept.contains(id)).toList(), kept, unused(kept));
+    }
 
     /** Deletes the plan's backups. The chunks are chosen again, since a backup may have finished in the meantime. */
     public Plan run(Plan plan) throws IOException {

@@ -1,51 +1,61 @@
 package io.raftmq.client.cli.backup;
 
-import io.raftmq.client.wire.proto.NodeInfo;
-import java.nio.ByteBuffer;
-import io.raftmq.client.wire.proto.BackupPartition;
-import io.raftmq.client.wire.proto.BackupChunk;
-import io.raftmq.client.admin.BackupCalls;
-import java.io.IOException;
-import io.raftmq.client.wire.proto.BackupStep;
-import io.raftmq.client.RaftMqException;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.concurrent.ThreadLocalRandom;
-import io.raftmq.client.wire.proto.TopicInfo;
-import io.raftmq.client.wire.proto.RestoreReplicaResponse;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import com.google.protobuf.ByteString;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.admin.BackupCalls;
+import io.raftmq.client.wire.proto.BackupChunk;
+import io.raftmq.client.wire.proto.BackupPartition;
+import io.raftmq.client.wire.proto.BackupStep;
+import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.client.wire.proto.RestoreReplicaRequest;
+import io.raftmq.client.wire.proto.RestoreReplicaResponse;
+import io.raftmq.client.wire.proto.TopicInfo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
 /** Writes partitions of a backup to the nodes that the metadata has placed them on. */
 final class ReplicaWriter {
-private static final int PIECE_BYTES = 512 << 10;
-private static final int ATTEMPTS = 5;
+    private static final int PIECE_BYTES = 512 << 10;
+    private static final int ATTEMPTS = 5;
 
-private final BackupCalls cluster;
-private final Backups backups;
-private final RestorePlan plan;
-private final Transfer transfer;
+    private final BackupCalls cluster;
+    private final Backups backups;
+    private final RestorePlan plan;
+    private final Transfer transfer;
 
-ReplicaWriter(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) { this.cluster = cluster; this.backups = backups; this.plan = plan; this.transfer = transfer; }
+    ReplicaWriter(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) {
+        this.cluster = cluster;
+        this.backups = backups;
+        this.plan = plan;
+        this.transfer = transfer;
+    }
 
-/** The nodes on which an earlier run has not completed this partition. */
-List<Integer> lacking(TopicInfo topic, int number) {
-Upload probe = new Upload(topic.getUid(), number, 0, nodesOf(topic, number));
-probe.send(probe.request(BackupStep.BACKUP_LOG));
-return probe.nodes.stream().map(NodeInfo::getId).toList();
-}
+    /** The nodes on which an earlier run has not completed this partition. */
+    List<Integer> lacking(TopicInfo topic, int number) {
+        Upload probe = new Upload(topic.getUid(), number, 0, nodesOf(topic, number));
+        probe.send(probe.request(BackupStep.BACKUP_LOG));
+        return probe.nodes.stream().map(NodeInfo::getId).toList();
+    }
 
-private List<NodeInfo> nodesOf(TopicInfo topic, int number) { return cluster.nodes().stream().filter(node -> topic.getPartitions(number).getReplicasList().contains(node.getId())).toList(); }
+    private List<NodeInfo> nodesOf(TopicInfo topic, int number) {
+        return cluster.nodes().stream()
+                .filter(node -> topic.getPartitions(number).getReplicasList().contains(node.getId()))
+                .toList();
+    }
 
-/** @param term of a restore in place, else 0 */
-void write(TopicInfo topic, BackupPartition partition, long term) throws IOException {
+    /** @param term of a restore in place, else 0 */
+    void write(TopicInfo topic, BackupPartition partition, long term) throws IOException {
         int number = partition.getPoint().getPartition();
         String name = "partition " + number + " of topic " + topic.getName();
         List<Integer> replicas = topic.getPartitions(number).getReplicasList();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Upload upload = new Upload(topic.getUid(), number, term, nodesOf(topic, number));
             if (upload.nodes.size() < replicas.size()) {
-                throw new IOException(
-                        "a node of " + name + " was removed: " + (term == 0 ? "delete the topic, and " : "") + "run the restore again");
+                throw new IOException("a node of " + name + " was removed: "
+                        + (term == 0 ? "delete the topic, and " : "") + "run the restore again");
             }
             try {
                 if (upload.all(partition)) {
@@ -75,15 +85,22 @@ void write(TopicInfo topic, BackupPartition partition, long term) throws IOExcep
             this.nodes = new ArrayList<>(nodes);
             this.template = RestoreReplicaRequest.newBuilder()
                     .setTopicUid(uid)
-                    .setPartition(partition).setTerm(term)
+                    .setPartition(partition)
+                    .setTerm(term)
                     .setSession(ThreadLocalRandom.current().nextLong())
                     .build();
         }
 
         boolean all(BackupPartition partition) throws IOException {
-            RestoreReplicaRequest.Builder begin = request(BackupStep.BACKUP_BEGIN).setPoint(partition.getPoint());
-if (plan.pausesDeadlines()) { begin.setPausedMs(partition.getTimeMs()); if (partition.hasRewind()) { begin.setRewind(partition.getRewind()); } }
-return send(begin)
+            RestoreReplicaRequest.Builder begin =
+                    request(BackupStep.BACKUP_BEGIN).setPoint(partition.getPoint());
+            if (plan.pausesDeadlines()) {
+                begin.setPausedMs(partition.getTimeMs());
+                if (partition.hasRewind()) {
+                    begin.setRewind(partition.getRewind());
+                }
+            }
+            return send(begin)
                     && chunks(BackupStep.BACKUP_LOG, partition, partition.getLogList())
                     && chunks(BackupStep.BACKUP_STATE, partition, partition.getStateList())
                     && send(request(BackupStep.BACKUP_END))

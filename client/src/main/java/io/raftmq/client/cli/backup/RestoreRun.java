@@ -1,32 +1,19 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.Map;
-import java.util.stream.IntStream;
-import com.google.protobuf.ByteString;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.BackupCalls;
-import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
-import io.raftmq.client.wire.proto.BackupPoint;
-import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.BackupTopic;
-import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RestoreItems;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
-import io.raftmq.client.wire.proto.RestoreReplicaResponse;
 import io.raftmq.client.wire.proto.RestoreTopic;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Carries out a {@link RestorePlan}: creates the topics with their replicas stopped, writes every replica, and then opens the topics.
@@ -34,7 +21,6 @@ import java.util.stream.Collectors;
  */
 public final class RestoreRun {
     private static final int PIECE_BYTES = 512 << 10;
-    
 
     private final BackupCalls cluster;
     private final ReplicaWriter writer;
@@ -50,13 +36,18 @@ public final class RestoreRun {
 
     /** Returns when every partition has a leader. */
     public void run() throws IOException {
-        if (plan.inPlace()) { new InPlaceRestore(cluster, plan).run(writer, transfer); return; }
-BackupManifest manifest = plan.manifest();
-Map<Long, BackupTopic> existing = cluster.metadata().getTopicsList().stream().collect(Collectors.toMap(BackupTopic::getUid, topic -> topic));
+        if (plan.inPlace()) {
+            new InPlaceRestore(cluster, plan).run(writer, transfer);
+            return;
+        }
+        BackupManifest manifest = plan.manifest();
+        Map<Long, BackupTopic> existing = cluster.metadata().getTopicsList().stream()
+                .collect(Collectors.toMap(BackupTopic::getUid, topic -> topic));
         if (plan.whole()) {
             cluster.restore(RestoreMetadataRequest.newBuilder().setCluster(manifest.getCluster()));
         }
-        List<TopicInfo> created = plan.topics().stream().map(this::create).toList(); requireRoom(created, existing);
+        List<TopicInfo> created = plan.topics().stream().map(this::create).toList();
+        requireRoom(created, existing);
         if (plan.whole()) {
             items(manifest.getItemsList());
         }
@@ -65,7 +56,7 @@ Map<Long, BackupTopic> existing = cluster.metadata().getTopicsList().stream().co
                 created.stream().mapToInt(TopicInfo::getPartitionsCount).sum());
         for (int i = 0; i < created.size(); i++) {
             BackupTopic before = existing.get(created.get(i).getUid());
-for (BackupPartition partition : plan.topics().get(i).withEmpty()) {
+            for (BackupPartition partition : plan.topics().get(i).withEmpty()) {
                 if (before == null || before.getRestoring()) {
                     writer.write(created.get(i), partition, 0);
                 }
@@ -75,23 +66,34 @@ for (BackupPartition partition : plan.topics().get(i).withEmpty()) {
         plan.users().forEach(cluster::createUser);
         created.forEach(topic -> cluster.restore(
                 RestoreMetadataRequest.newBuilder().setName(topic.getName()).setOpenUid(topic.getUid())));
-        created.forEach(topic -> IntStream.range(0, topic.getPartitionsCount()).forEach(number -> cluster.awaitLeader(topic, number))); }
+        created.forEach(topic ->
+                IntStream.range(0, topic.getPartitionsCount()).forEach(number -> cluster.awaitLeader(topic, number)));
+    }
 
-/** Only now is the placement known. A refusal takes back the topics that this run has created. */
-private void requireRoom(List<TopicInfo> created, Map<Long, BackupTopic> existing) throws IOException {
-RestoreRoom room = RestoreRoom.of(cluster);
-for (int i = 0; i < created.size(); i++) {
-TopicInfo topic = created.get(i);
-BackupTopic before = existing.get(topic.getUid());
-for (BackupPartition partition : plan.topics().get(i).partitions()) {
-int number = partition.getPoint().getPartition();
-if (before == null) { room.place(partition, topic.getPartitions(number).getReplicasList());
-} else if (before.getRestoring()) { room.place(partition, writer.lacking(topic, number)); }
-}}
-try { room.requirePlaced(); } catch (IOException e) {
-created.stream().filter(topic -> !existing.containsKey(topic.getUid())).forEach(cluster::delete);
-throw e;
-}}
+    /** Only now is the placement known. A refusal takes back the topics that this run has created. */
+    private void requireRoom(List<TopicInfo> created, Map<Long, BackupTopic> existing) throws IOException {
+        RestoreRoom room = RestoreRoom.of(cluster);
+        for (int i = 0; i < created.size(); i++) {
+            TopicInfo topic = created.get(i);
+            BackupTopic before = existing.get(topic.getUid());
+            for (BackupPartition partition : plan.topics().get(i).partitions()) {
+                int number = partition.getPoint().getPartition();
+                if (before == null) {
+                    room.place(partition, topic.getPartitions(number).getReplicasList());
+                } else if (before.getRestoring()) {
+                    room.place(partition, writer.lacking(topic, number));
+                }
+            }
+        }
+        try {
+            room.requirePlaced();
+        } catch (IOException e) {
+            created.stream()
+                    .filter(topic -> !existing.containsKey(topic.getUid()))
+                    .forEach(cluster::delete);
+            throw e;
+        }
+    }
 
     private TopicInfo create(RestorePlan.Target topic) {
         return cluster.restore(RestoreMetadataRequest.newBuilder()
@@ -115,5 +117,4 @@ throw e;
             }
         }
     }
-
-    }
+}

@@ -1,14 +1,14 @@
 package io.raftmq.client.cli.backup;
 
-import io.raftmq.client.objectstore.ChunkFormat;
-import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.BadBackupException;
-import io.raftmq.client.objectstore.DirectoryStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.BackupEntryDecoder;
 import io.raftmq.client.wire.proto.BackupChunk;
@@ -141,20 +141,26 @@ class BackupFormatTest {
         verify();
     }
 
-    @Test void anIncompleteBackupDisplacesNoLastCopyAndOlderToolsRefuseIt() throws IOException {
-BackupManifest.Builder incomplete = backups.manifest(ID).toBuilder();
-incomplete.addGapsBuilder().setTopicUid(7).setPartition(1).setReason("offline");
-List<String> ids = List.of(LATER, "20270103-000000-000-0001", "20270104-000000-000-0001");
-for (String id : ids) { store.put("backups/" + id, ManifestFormat.encode(incomplete.setId(id).build())); incomplete.clearPartitions(); }
-assertThat(ByteBuffer.wrap(store.get("backups/" + LATER, 8, 4)).getInt()).isEqualTo(2);
-assertThat(Gap.in(backups.manifest(LATER)).get(0).olderCopy()).isNotNull();
-Prune prune = new Prune(store, Clock.systemUTC());
-assertThat(prune.run(prune.plan(1)).kept()).containsExactly(ID, LATER, ids.get(2));
-write("20270105-000000-000-0001", "state");
-assertThat(prune.plan(1).kept()).hasSize(1);
-}
+    @Test
+    void anIncompleteBackupDisplacesNoLastCopyAndOlderToolsRefuseIt() throws IOException {
+        BackupManifest.Builder incomplete = backups.manifest(ID).toBuilder();
+        incomplete.addGapsBuilder().setTopicUid(7).setPartition(1).setReason("offline");
+        List<String> ids = List.of(LATER, "20270103-000000-000-0001", "20270104-000000-000-0001");
+        for (String id : ids) {
+            store.put(
+                    "backups/" + id, ManifestFormat.encode(incomplete.setId(id).build()));
+            incomplete.clearPartitions();
+        }
+        assertThat(ByteBuffer.wrap(store.get("backups/" + LATER, 8, 4)).getInt())
+                .isEqualTo(2);
+        assertThat(Gap.in(backups.manifest(LATER)).get(0).olderCopy()).isNotNull();
+        Prune prune = new Prune(store, Clock.systemUTC());
+        assertThat(prune.run(prune.plan(1)).kept()).containsExactly(ID, LATER, ids.get(2));
+        write("20270105-000000-000-0001", "state");
+        assertThat(prune.plan(1).kept()).hasSize(1);
+    }
 
-@Test
+    @Test
     void pruneSparesABackupThatFinishedAfterThePlan() throws IOException {
         put(FORMAT.state(ByteString.copyFromUtf8("later state")));
         Prune prune = new Prune(store, Clock.systemUTC());

@@ -30,7 +30,9 @@ public record OpenTransaction(
         return new OpenTransaction(id, group, storedAtMs, schedule, asked, nowMs + schedule.pauseAfter(asked), owner);
     }
 
-public OpenTransaction expiringAt(long timeMs) {
-CheckSchedule longer = new CheckSchedule(schedule.firstMs(), schedule.intervalMs(), schedule.maxIntervalMs(), timeMs - storedAtMs);
-return new OpenTransaction(id, group, storedAtMs, longer, checks, nextCheckMs, owner); }
+    public OpenTransaction expiringAt(long timeMs) {
+        CheckSchedule longer = new CheckSchedule(
+                schedule.firstMs(), schedule.intervalMs(), schedule.maxIntervalMs(), timeMs - storedAtMs);
+        return new OpenTransaction(id, group, storedAtMs, longer, checks, nextCheckMs, owner);
+    }
 }

@@ -47,8 +47,8 @@ class ClientJarTest {
     void itHoldsOnlyItsOwnPackagesAndNoCommandLine() throws IOException {
         assertThat(entries(JAR))
                 .allMatch(name -> name.matches("(io/raftmq/(client|shaded)|META-INF)/.*"))
-                .noneMatch(name ->
-                        name.matches(".*/cli/.*|io/raftmq/client/wire/.*|META-INF/native/libnetty.*|.*module-info.*"))
+                .noneMatch(name -> name.matches(
+                        ".*/(cli|objectstore)/.*|io/raftmq/client/wire/.*|META-INF/native/libnetty.*|.*module-info.*"))
                 .contains("META-INF/LICENSE", "META-INF/NOTICE", "META-INF/LICENSE-protobuf");
         assertThat(entries(JAR))
                 .filteredOn(name -> name.startsWith("META-INF/services/"))
