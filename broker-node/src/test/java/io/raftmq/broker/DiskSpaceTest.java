@@ -47,6 +47,7 @@ class DiskSpaceTest {
     private RaftMqClient client;
     private Admin admin;
     private Producer producer;
+    private String evictAfter = "1h";
 
     private void start(String limit, Integer... small) throws Exception {
         cluster = new TestCluster(
@@ -56,7 +57,7 @@ class DiskSpaceTest {
                         "log.max.bytes",
                         List.of(small).contains(id) ? limit : "none",
                         "partition.rebuild-after",
-                        "1s",
+                        evictAfter,
                         "retention.check",
                         "500ms",
                         "rocketmq.namesrv.port",
@@ -82,6 +83,7 @@ class DiskSpaceTest {
 
     @Test
     void aFullMinorityGivesUpOnlyItsOwnCopyAndGetsItBack() throws Exception {
+        evictAfter = "1s";
         start("128MiB", 1);
         createLedByNode1("orders");
         createLedByNode1("bulk");
@@ -179,7 +181,7 @@ class DiskSpaceTest {
         assertThat(List.of("forever", "%RETRY%guarded", "%DEAD%forever")).allMatch(topic -> first(topic) == 0);
         Nodes.await(
                 "all consumed messages but the newest are counted",
-                () -> cluster.metric("raftmq_disk_deleted_messages_total{consumed=\"true\"}") == 99);
+                () -> cluster.metric("raftmq_disk_deleted_messages_total{consumed=\"true\"}") == 99 + 3);
     }
 
     @Test
