@@ -627,6 +627,7 @@
               <configuration>
                 <systemPropertyVariables>
                   <log.crashes>200000</log.crashes>
+                  <log.damages>10000</log.damages>
                   <state.damages>2000</state.damages>
                   <state.steps>10000</state.steps>
                   <planted.all-seeds>true</planted.all-seeds>

@@ -21,7 +21,7 @@ final class CrashTest {
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void nothingSyncedIsLostAndNothingAppears() {
         CrashRun run = new CrashRun(Long.getLong("chaos.seed", 1));
-        run.crashes(Integer.getInteger("log.crashes", 20_000));
+        run.crashes(Integer.getInteger("log.crashes", 5_000));
         System.out.println(run);
         assertThat(run.evidence().lostSectors).isPositive();
         assertThat(run.evidence().keptSectors).isPositive();

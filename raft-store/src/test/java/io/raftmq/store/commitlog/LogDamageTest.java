@@ -20,7 +20,7 @@ final class LogDamageTest {
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void everyDamageIsFoundMendedOrHarmless() throws IOException {
-        int damages = Integer.getInteger("log.damages", 3_000);
+        int damages = Integer.getInteger("log.damages", 1_000);
         Map<Damage, Integer> found = new LogDamageRun(Long.getLong("chaos.seed", 1)).damages(damages);
         System.out.println(damages + " damages, of which the log spoke of " + found);
         assertThat(found).containsOnlyKeys(Damage.values());
