@@ -52,7 +52,7 @@ public final class LogSalvage {
         this.writer = writer;
     }
 
-    /** Before the log is opened: rewrites each segment header of which both copies are corrupt, if the index file has its salt. */
+    /** Before the log is opened: rewrites each segment header of which both copies are corrupt, if its salt can be found. */
     public static void restoreHeaders(Path directory) {
         try {
             for (long start : segmentsIn(directory)) {

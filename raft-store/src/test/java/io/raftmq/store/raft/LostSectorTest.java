@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,11 +67,21 @@ final class LostSectorTest {
         assertThat(giveUp()).isBetween(1, 3);
     }
 
-    @Test
-    void anOpenSegmentWithoutItsHeaderIsKeptUnderAnotherName() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 3", "8, 9"})
+    void anOpenSegmentSurvivesTheLossOfItsFirstSectors(int sectors, int mostLost) throws Exception {
         write();
         try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
-            file.write(new byte[2 * SECTOR]);
+            file.write(new byte[sectors * SECTOR]);
+        }
+        assertThat(giveUp()).isLessThanOrEqualTo(mostLost);
+    }
+
+    @Test
+    void aSegmentWithoutAnythingReadableIsKeptUnderAnotherName() throws Exception {
+        write();
+        try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
+            file.write("x".repeat(64 * SECTOR).getBytes(UTF_8));
         }
         assertThat(giveUp()).isEqualTo(2 * (LAST - 1));
         assertThat(Path.of(segment() + ".corrupt")).exists();

@@ -5,6 +5,8 @@ import java.util.zip.CRC32C;
 
 /** CRC32C, and what binds a checksum to the place it belongs to. */
 public final class Checksums {
+    static final long MASK_FACTOR = 0x9E3779B97F4A7C15L;
+
     private Checksums() {}
 
     /** The CRC32C of what remains in {@code bytes}, which is left as it was. */
@@ -28,7 +30,7 @@ public final class Checksums {
      * place, or from another file, or made up by whoever chose a payload, do not check out.
      */
     public static int mask(long salt, long offset) {
-        long mixed = (salt ^ offset) * 0x9E3779B97F4A7C15L;
+        long mixed = (salt ^ offset) * MASK_FACTOR;
         return (int) (mixed >>> 32);
     }
 }

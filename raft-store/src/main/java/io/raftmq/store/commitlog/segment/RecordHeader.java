@@ -104,13 +104,20 @@ public record RecordHeader(
 
     /** Reads the header at {@code at} of a buffer; null unless it is intact and belongs at {@code offset}. */
     public static @Nullable RecordHeader decode(ByteBuffer from, int at, long salt, long offset) {
-        if (from.getShort(at) != MAGIC) {
-            return null;
-        }
+        return hasMagic(from, at) && mask(from, at) == Checksums.mask(salt, offset) ? unverified(from, at) : null;
+    }
+
+    static boolean hasMagic(ByteBuffer from, int at) {
+        return from.getShort(at) == MAGIC;
+    }
+
+    /** The mask with which the header's checksum would be right. */
+    static int mask(ByteBuffer from, int at) {
+        return Checksums.of(from, at, CRC_AT) ^ from.getInt(at + CRC_AT);
+    }
+
+    static RecordHeader unverified(ByteBuffer from, int at) {
         int checksum = from.getInt(at + CRC_AT);
-        if ((Checksums.of(from, at, CRC_AT) ^ Checksums.mask(salt, offset)) != checksum) {
-            return null;
-        }
         return new RecordHeader(
                 from.get(at + 2),
                 from.get(at + 3),

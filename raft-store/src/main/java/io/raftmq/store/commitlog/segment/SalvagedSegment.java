@@ -49,7 +49,7 @@ public final class SalvagedSegment implements AutoCloseable {
         window = new ScanWindow(header, file, file.size());
     }
 
-    /** The segment's header; if both copies are corrupt, as far as the index file tells it. Null if neither helps. */
+    /** The segment's header; if both copies are corrupt, as far as the index file or the records tell it. Null if nothing helps. */
     public static @Nullable SegmentHeader readHeader(Path directory, long start) throws IOException {
         try (DiskFile segment = new ReadOnlyFile(directory.resolve(Segment.name(start)))) {
             ByteBuffer block = ByteBuffer.allocate((int) Math.min(segment.size(), SegmentHeader.BYTES));
@@ -60,7 +60,7 @@ public final class SalvagedSegment implements AutoCloseable {
             }
             Path sidecar = directory.resolve(Sidecar.name(start));
             if (!Files.exists(sidecar)) {
-                return null;
+                return LostHeader.derive(segment, start);
             }
             ByteBuffer salt = ByteBuffer.allocate(Long.BYTES);
             try (DiskFile index = new ReadOnlyFile(sidecar)) {
@@ -74,7 +74,7 @@ public final class SalvagedSegment implements AutoCloseable {
                     return new SegmentHeader(start, salt.getLong(0), first.type() == RecordHeader.MOVED);
                 }
             }
-            return null;
+            return LostHeader.derive(segment, start);
         }
     }
 

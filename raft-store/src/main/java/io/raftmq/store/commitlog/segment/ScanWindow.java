@@ -48,6 +48,21 @@ public final class ScanWindow {
         return header == null || header.length() < 0 || offset + header.size() > size ? null : header;
     }
 
+    /** What looks like a record header at {@code offset}, whatever the salt. */
+    @Nullable
+    RecordHeader unverified(long offset) throws IOException {
+        if (offset + RecordHeader.BYTES > size) {
+            return null;
+        }
+        int at = load(offset, RecordHeader.BYTES);
+        RecordHeader header = RecordHeader.hasMagic(buffer, at) ? RecordHeader.unverified(buffer, at) : null;
+        return header == null || header.length() < 0 || offset + header.size() > size ? null : header;
+    }
+
+    int mask(long offset) throws IOException {
+        return RecordHeader.mask(buffer, load(offset, RecordHeader.BYTES));
+    }
+
     public boolean payloadIntact(RecordHeader header, long offset) throws IOException {
         CRC32C crc = new CRC32C();
         long at = offset + RecordHeader.BYTES;
