@@ -1,5 +1,12 @@
 package io.raftmq.broker;
 
+import java.time.Duration;
+import io.raftmq.client.MessageView;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.io.RandomAccessFile;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -134,6 +141,11 @@ final class RecoverCorruptionTest {
             try (Orders orders = Orders.at(cluster.node(1))) {
                 orders.send("nameless", 0, 2);
                 orders.create("flipped", 6);
+                orders.create("begun", 0);
+                try (SimpleConsumer consumer = fromLatest(orders)) {
+                    assertThat(poll(consumer)).isEmpty();
+                }
+                orders.send("begun", 0, 3);
             }
             assertThat(Orders.command(cluster.node(1), 1, "node scrub --accept-loss"))
                     .contains("needs feature level 4");
@@ -142,6 +154,7 @@ final class RecoverCorruptionTest {
             log(cluster, 1).zero("nameless", 0, 8);
             LogDamage.flipAByteOf("flipped", log(cluster, 1).directory());
             log(cluster, 1).zero("flipped#2.", 300, 512);
+            corruptLast("latecomer", log(cluster, 1).directory()); // where the group began in the partition
             assertRefusedWithoutRoom(cluster);
 
             assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
@@ -153,7 +166,32 @@ final class RecoverCorruptionTest {
                 assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
                 assertThat(orders.pull("flipped", 5)).contains(0, 1, 4, 5).doesNotContain(2);
                 assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
+                try (SimpleConsumer consumer = fromLatest(orders)) {
+                    List<MessageView> first = poll(consumer);
+                    orders.send("begun", 3, 4);
+                    assertThat((first.isEmpty() ? Orders.lease(consumer, 1) : first).get(0).offset()).isZero();
+                }
             }
+        }
+    }
+
+    private static SimpleConsumer fromLatest(Orders orders) {
+        return orders.client()
+                .simpleConsumer(SimpleConsumerOptions.builder("latecomer")
+                        .subscribe("begun")
+                        .startFrom(StartFrom.latest())
+                        .build());
+    }
+
+    private static List<MessageView> poll(SimpleConsumer consumer) {
+        return consumer.receive(1, Duration.ofHours(1), Duration.ofSeconds(1));
+    }
+
+    private static void corruptLast(String text, Path log) throws IOException {
+        Path segment = log.resolve("00000000000000000000.log");
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(Files.readString(segment, ISO_8859_1).lastIndexOf(text));
+            file.writeInt(0);
         }
     }
 

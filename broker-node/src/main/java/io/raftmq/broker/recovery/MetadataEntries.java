@@ -1,5 +1,13 @@
 package io.raftmq.broker.recovery;
 
+import java.util.Map;
+import java.util.stream.Collectors;
+import io.raftmq.client.wire.proto.RecoveryOutcome;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.record.GroupValues;
+import io.raftmq.meta.proto.GroupValue;
+import io.raftmq.meta.proto.SubscriptionValue;
+import io.raftmq.meta.proto.GroupSubscribed;
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.meta.model.MetadataImage;
@@ -24,6 +32,7 @@ import java.util.UUID;
 /** The entries that bring the metadata in line with a plan. Pure. */
 final class MetadataEntries {
     private static final int RECORDS_PER_ENTRY = 1_000;
+    private static final int BYTES_PER_ENTRY = 1 << 20;
 
     private MetadataEntries() {}
 
@@ -34,19 +43,59 @@ final class MetadataEntries {
     static List<ByteBuffer> of(RecoveryPlan plan, MetadataImage image, long firstIndex) {
         List<MetaRecord> records = records(plan, image);
         List<ByteBuffer> entries = new ArrayList<>();
-        for (int from = 0; from < records.size(); from += RECORDS_PER_ENTRY) {
+        for (int from = 0; from < records.size(); ) {
+            int to = endOfEntry(records, from);
             entries.add(EntryCodec.encode(MetaEntry.newBuilder()
                     .setFeatureLevel(image.featureLevel())
                     .setBaseIndex(entries.isEmpty() ? image.index() : firstIndex + entries.size() - 1)
-                    .addAllRecords(records.subList(from, Math.min(records.size(), from + RECORDS_PER_ENTRY)))
+                    .addAllRecords(records.subList(from, to))
                     .build()));
+            from = to;
         }
         return entries;
     }
 
-    private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
+    private static int endOfEntry(List<MetaRecord> records, int from) {
+        int to = from;
+        long bytes = 0;
+        while (to < records.size() && to - from < RECORDS_PER_ENTRY && bytes < BYTES_PER_ENTRY) {
+            bytes += records.get(to++).getSerializedSize();
+        }
+        return to;
+    }
+
+    /**
+     * A partition that lost entries may have lost a group's position with them. It counts as newer than its subscribers from now on, so
+     * one that has no position there begins at the oldest message instead of the end.
+     */
+    private static List<MetaRecord> subscribersMissNothing(RecoveryPlan plan, MetadataImage image) {
+        Map<Long, Integer> firstIncomplete = plan.getGroupsList().stream()
+                .filter(group -> group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE)
+                .collect(Collectors.toMap(RecoveryGroup::getTopicUid, RecoveryGroup::getPartition, Math::min));
         List<MetaRecord> records = new ArrayList<>();
-        records.add(NumberJumps.record(image));
+        for (ConsumerGroup group : image.groups().values()) {
+            GroupValue before = GroupValues.of(group);
+            GroupValue.Builder after = before.toBuilder();
+            for (SubscriptionValue.Builder subscription : after.getSubscriptionsBuilderList()) {
+                image.topic(subscription.getTopic()).ifPresent(topic -> {
+                    Integer first = firstIncomplete.get(topic.uid());
+                    if (first != null && !group.awaited(topic, first)) {
+                        subscription.setSeenUid(topic.uid()).setSeenPartitions(first);
+                    }
+                });
+            }
+            if (!after.build().equals(before)) {
+                records.add(MetaRecord.newBuilder()
+                        .setGroupSubscribed(GroupSubscribed.newBuilder().setGroup(after))
+                        .build());
+            }
+        }
+        return records;
+    }
+
+    private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
+        List<MetaRecord> records = new ArrayList<>(subscribersMissNothing(plan, image));
+        records.add(NumberJumps.record(image)); // after them, since it raises the groups' versions
         if (plan.getRaisedLevel() > 0) {
             MetaRecord.Builder raised = MetaRecord.newBuilder();
             raised.getFeatureLevelRaisedBuilder().setLevel(plan.getRaisedLevel());
