@@ -110,6 +110,8 @@ class DiskSpaceTest {
     void aFullNodeServesEveryProtocolUntilAQuorumNeedsIt() throws Exception {
         start("1GiB", 1);
         long uid = createLedByNode1("orders");
+        admin.createTopic("%RETRY%g", 1, TopicSettings.defaults());
+        send("%RETRY%g", 1);
         BrokerNode full = cluster.node(1);
         setThresholds(1, 1, 1);
         Nodes.await(
@@ -134,6 +136,7 @@ class DiskSpaceTest {
                     "sends are refused",
                     () -> String.valueOf(classic.ask(byClassic).remark()).contains("nearly full"));
             assertThat(grpc.code("SendMessage", byGrpc)).isEqualTo(Code.HA_NOT_AVAILABLE);
+            send("%RETRY%g", 1);
             assertThat(receive("orders", 3)).isGreaterThanOrEqualTo(3);
 
             setThresholds(1, 85, 92);

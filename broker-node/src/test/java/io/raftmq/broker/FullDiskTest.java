@@ -7,6 +7,7 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
@@ -60,6 +61,35 @@ class FullDiskTest {
                     .build();
             node.ask(ApiKey.ALTER_TOPIC, shorter).as(AlterTopicResponse.parser());
             Nodes.await("sends are taken again", () -> !node.send(uid, body).failed());
+        }
+    }
+
+    /** Otherwise a classic consumer could not commit past a message that fails, and nothing after it would count as consumed. */
+    @Test
+    void aFullNodeStillTakesRetriesAndDeadLetters() throws Exception {
+        Map<String, String> settings =
+                Map.of("log.max.bytes", "96MiB", "disk.trim.percent", "1", "disk.refuse.percent", "1");
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir.resolve("data"), settings))) {
+            Nodes.await("the node is full", () -> node.node.view().disk().refusesSends());
+
+            assertThat(node.send(node.createTopic("t"), body).code()).isEqualTo(ErrorCode.DISK_FULL);
+            assertThat(node.send(node.createTopic("%RETRY%g"), body).failed()).isFalse();
+            assertThat(node.send(node.createTopic("%DEAD%g"), body).failed()).isFalse();
+        }
+    }
+
+    @Test
+    void deadLettersStayProtectedWhenTheirGroupNoLongerSubscribes() throws Exception {
+        try (SingleNode node = startPressed();
+                RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.node.clientPort())) {
+            client.admin().createTopic("orders", 1, TopicSettings.defaults().withRetention(Duration.ofMillis(-1)));
+            long dead = node.createTopic("%DEAD%departed");
+            assertThat(node.send(dead, body).failed()).isFalse();
+            assertThat(node.send(dead, body).failed()).isFalse();
+
+            sendPastTheBound(node, node.createTopic("t"));
+
+            assertThat(node.offsets(dead).getLogStartOffset()).isZero();
         }
     }
 

@@ -1,26 +1,26 @@
 package io.raftmq.broker;
 
-import java.time.Duration;
-import io.raftmq.client.MessageView;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.io.RandomAccessFile;
-import io.raftmq.client.SimpleConsumer;
-import io.raftmq.client.SimpleConsumerOptions;
-import io.raftmq.client.StartFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.recovery.Coordinator;
 import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.raft.StoppedStore;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +169,10 @@ final class RecoverCorruptionTest {
                 try (SimpleConsumer consumer = fromLatest(orders)) {
                     List<MessageView> first = poll(consumer);
                     orders.send("begun", 3, 4);
-                    assertThat((first.isEmpty() ? Orders.lease(consumer, 1) : first).get(0).offset()).isZero();
+                    assertThat((first.isEmpty() ? Orders.lease(consumer, 1) : first)
+                                    .get(0)
+                                    .offset())
+                            .isZero();
                 }
             }
         }

@@ -1,7 +1,6 @@
 package io.raftmq.broker.disk;
 
 import io.raftmq.broker.config.LiveSettings;
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.EarlyTrim;
@@ -19,7 +18,6 @@ import io.raftmq.store.raft.RaftStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +33,9 @@ final class EarlyTrims {
 
     /** A replica that does not respond is not asked again, which would fill its mailbox. */
     private final Map<GroupId, CompletableFuture<Trimmable>> survey = new HashMap<>();
+
+    private long scannedIndex = -1;
+    private boolean anyProtected;
 
     EarlyTrims(Partitions partitions, ClusterDisks disks, LiveSettings settings, RaftStore store) {
         this.partitions = partitions;
@@ -129,12 +130,16 @@ final class EarlyTrims {
                 .isPresent();
     }
 
-    /** A classic group's retries and dead letters are copies in topics of its own, which inherit the protection of what it reads. */
-    private static boolean mayForce(MetadataImage image, Topic topic, boolean byDefault) {
-        boolean sourcesAllow = Optional.ofNullable(TopicNames.groupOf(topic.name())).flatMap(image::group).stream()
-                .flatMap(group -> group.subscriptions().keySet().stream())
-                .flatMap(name -> image.topic(name).stream())
-                .allMatch(source -> source.config().mayDeleteUnconsumed(byDefault));
-        return topic.config().mayDeleteUnconsumed(byDefault && sourcesAllow);
+    /**
+     * A classic group's retries and dead letters are copies in topics of its own. Its subscriptions do not tell where they came from, since
+     * those change, so any protected topic protects them.
+     */
+    private boolean mayForce(MetadataImage image, Topic topic, boolean byDefault) {
+        if (image.index() != scannedIndex) {
+            scannedIndex = image.index();
+            anyProtected = image.topics().values().stream()
+                    .anyMatch(any -> !any.config().mayDeleteUnconsumed(true));
+        }
+        return topic.config().mayDeleteUnconsumed(byDefault && !(anyProtected && topic.holdsFailedMessages()));
     }
 }

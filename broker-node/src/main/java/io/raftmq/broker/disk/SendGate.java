@@ -22,12 +22,17 @@ public final class SendGate {
         this.disks = disks;
     }
 
-    /** Null if the send may go on to the partition. A follower lets it, so that the sender learns who leads. */
-    public @Nullable Failure refusal(@Nullable RaftGroup group, int bytes) {
+    /**
+     * Null if the send may go on to the partition. A follower lets it, so that the sender learns who leads.
+     *
+     * @param retry whether it goes to a classic group's retry or dead-letter topic. Full nodes take those while their logs can: the
+     *     group cannot commit past the original before, so its backlog would never free any space
+     */
+    public @Nullable Failure refusal(@Nullable RaftGroup group, int bytes, boolean retry) {
         if (group == null || !group.isLeader()) {
             return null;
         }
-        boolean fitsHere = disk.admits(bytes);
+        boolean fitsHere = retry ? disk.admitsRetry(bytes) : disk.admits(bytes);
         if (fitsHere && !disks.hasPeerReports()) {
             return null;
         }
@@ -37,7 +42,8 @@ public final class SendGate {
         for (PeerAddress voter : voters) {
             if (!voter.equals(group.self())) {
                 ByteBudget budget = disks.of(voter).sends();
-                boolean fits = fitsHere ? budget.take(bytes) : budget.left() > bytes;
+                boolean fits =
+                        (retry || !disks.of(voter).isFull()) && (fitsHere ? budget.take(bytes) : budget.left() > bytes);
                 lacking |= !fits;
                 withRoom += fits && group.isReachable(voter) ? 1 : 0;
             }

@@ -61,7 +61,7 @@ public final class DiskWatch {
      *
      * @param headroom up to the trim threshold; negative above it
      * @param reclaimable what the log gives back without deleting a message
-     * @param forSends what one leader may accept until the next measurement
+     * @param forSends what one leader may accept until the next measurement; on a full node only retries
      * @param toFree what has to be deleted to get below the threshold
      * @param toForce the part of that for which unconsumed messages may go: not what only the log's reserve on a small disk accounts for
      * @param toRelease how much of its replicas a full node has to lose to get below the threshold
@@ -140,7 +140,7 @@ public final class DiskWatch {
                 full ? DiskLevel.DISK_EXHAUSTED : level(used, headroom),
                 headroom,
                 reclaimable,
-                full ? 0 : forSends,
+                Math.max(0, forSends),
                 Math.max(0, -headroom - reclaimable),
                 Math.max(0, -(settings.maxBytes() < 0 ? onDisk : headroom) - reclaimable),
                 full ? Math.max(0, toRelease - reclaimable) : 0);
@@ -174,6 +174,11 @@ public final class DiskWatch {
 
     /** Lets a send of so many bytes in, if there is room for it. */
     public boolean admits(int bytes) {
+        return !refusesSends() && admitsRetry(bytes);
+    }
+
+    /** The same for a message that a consumer sends back, which may use the space above the refusal threshold. */
+    public boolean admitsRetry(int bytes) {
         return sends.take((long) bytes + OVERHEAD);
     }
 

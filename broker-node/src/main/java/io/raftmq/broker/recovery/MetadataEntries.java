@@ -1,25 +1,23 @@
 package io.raftmq.broker.recovery;
 
-import java.util.Map;
-import java.util.stream.Collectors;
-import io.raftmq.client.wire.proto.RecoveryOutcome;
-import io.raftmq.meta.model.ConsumerGroup;
-import io.raftmq.meta.record.GroupValues;
-import io.raftmq.meta.proto.GroupValue;
-import io.raftmq.meta.proto.SubscriptionValue;
-import io.raftmq.meta.proto.GroupSubscribed;
 import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryOutcome;
 import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.proto.ClusterFormed;
+import io.raftmq.meta.proto.GroupSubscribed;
+import io.raftmq.meta.proto.GroupValue;
 import io.raftmq.meta.proto.MetaEntry;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.NodeRemoved;
 import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionTargeted;
 import io.raftmq.meta.proto.ReplicaValue;
+import io.raftmq.meta.proto.SubscriptionValue;
 import io.raftmq.meta.record.EntryCodec;
+import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.NodeValues;
 import io.raftmq.meta.state.NumberJumps;
 import io.raftmq.store.GroupId;
@@ -27,7 +25,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The entries that bring the metadata in line with a plan. Pure. */
 final class MetadataEntries {

@@ -74,4 +74,9 @@ public record Topic(
     public Topic withConfig(TopicConfig value) {
         return new Topic(uid, name, partitions, value, creation, firstPartitions, restoring, partitionRestores);
     }
+
+    /** Whether this is a classic group's retry or dead-letter topic. */
+    public boolean holdsFailedMessages() {
+        return name.startsWith("%RETRY%") || name.startsWith("%DEAD%");
+    }
 }

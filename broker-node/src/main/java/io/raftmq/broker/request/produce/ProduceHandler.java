@@ -54,7 +54,12 @@ final class ProduceHandler implements ApiHandler {
         if (partition == null) {
             return;
         }
-        Failure noRoom = gate.refusal(partition.group(), call.payloadBytes());
+        boolean retry = partitions
+                .image()
+                .topic(request.getTopicUid())
+                .filter(Topic::holdsFailedMessages)
+                .isPresent();
+        Failure noRoom = gate.refusal(partition.group(), call.payloadBytes(), retry);
         if (noRoom != null) {
             call.fail(noRoom);
             return;
