@@ -1,5 +1,6 @@
 package io.raftmq.broker.migrate;
 
+import io.raftmq.broker.runtime.Audience;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
@@ -64,7 +65,7 @@ final class Target implements AutoCloseable {
         this.admin = admin;
         this.options = options;
         checkpointGroup =
-                "raftmq-migrate-" + Integer.toHexString(cluster.clusterId().hashCode());
+                Audience.MIRROR_GROUP_PREFIX + Integer.toHexString(cluster.clusterId().hashCode());
         ClientTls tls = ClientTls.of(options);
         threads = new ClientThreads("migrate", 1);
         connections = new Connections(options, tls, threads);
