@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.backup.Backups;
 import io.raftmq.client.cli.backup.RestoreRun;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.DiskRoom;
@@ -167,6 +168,34 @@ class BackupEdgesTest {
             assertThat(full.client.admin().message(new TopicPartition("orders", 0), 0))
                     .isPresent();
         }
+    }
+
+    @Test
+    void pruneSparesTheBackupOfAnInterruptedRestore() throws Exception {
+        topic("orders", 1);
+        tool.run(0, "topic alter orders --disk-full-policy refuse");
+        tool.run(0, "backup create STORE");
+        String id = new Backups(tool.store(key -> {})).ids().get(0);
+        deleteTopics();
+        assertThatThrownBy(tool.plan("orders", List.of(), tool.store(key -> {
+                    throw new IOException("down");
+                }))::run)
+                .hasMessage("down");
+        tool.run(0, "backup create STORE");
+        assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
+
+        tool.run(0, "restore STORE --topic orders --yes --id " + id);
+        assertThat(tool.bodies("orders", 0)).containsExactly("first");
+        assertThat(cluster.node(1)
+                        .api()
+                        .image()
+                        .topic("orders")
+                        .orElseThrow()
+                        .config()
+                        .mayDeleteUnconsumed(true))
+                .isFalse();
+        tool.run(0, "backup create STORE");
+        assertThat(tool.run(0, "backup prune STORE --keep 1 --yes")).contains("deleted 2 backups");
     }
 
     /** With a message in each partition. Returns what the keys of its chunks begin with. */

@@ -2,20 +2,20 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.runtime.PartitionRuntime;
-import io.raftmq.broker.runtime.EarlyTrim;
-import io.raftmq.broker.runtime.Trimmable;
-import io.raftmq.broker.runtime.Audience;
-import io.raftmq.client.admin.ClusterAdmin;
-import io.raftmq.client.TopicPartition;
-import java.util.Objects;
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.migrate.FakeRocketMq.FakeQueue;
+import io.raftmq.broker.runtime.Audience;
+import io.raftmq.broker.runtime.EarlyTrim;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Trimmable;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.admin.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -234,69 +234,83 @@ class MigrationCutoverTest extends MigrationFixture {
         migrate("verify").fails(1, "differs: 2 messages");
     }
 
-@Test
-void copiesDoNotCountAsConsumedUntilAGroupHasConsumedThem() {
-FakeQueue queue = group("finished", source.queue("orders", "a:0").range(0, 5), 10);
-migrate(ONCE).ok();
-queue.range(0, 10);
-migrate(ONCE).ok();
-Trimmable unread = trimmable("orders");
-assertThat(unread.consumed().end()).isLessThan(unread.end());
+    @Test
+    void copiesDoNotCountAsConsumedUntilAGroupHasConsumedThem() {
+        FakeQueue queue = group("finished", source.queue("orders", "a:0").range(0, 5), 10);
+        migrate(ONCE).ok();
+        queue.range(0, 10);
+        migrate(ONCE).ok();
+        Trimmable unread = trimmable("orders");
+        assertThat(unread.consumed().end()).isLessThan(unread.end());
 
-migrate("group finished").ok();
-Trimmable read = trimmable("orders");
-assertThat(read.consumed().end()).isEqualTo(read.end());
-}
+        migrate("group finished").ok();
+        Trimmable read = trimmable("orders");
+        assertThat(read.consumed().end()).isEqualTo(read.end());
+    }
 
-@Test
-void verifyFailsIfAGroupLostCopiesWhoseOriginalsRemain() throws Exception {
-FakeQueue queue = group("robbed", source.queue("trimmed", "a:0").range(0, 5), 2);
-migrate(ONCE).ok();
-queue.range(0, 10);
-migrate(ONCE).ok();
-migrate("group robbed").ok();
-Nodes.await("the early deletion", () -> {
-runtime("trimmed").trimEarly(new EarlyTrim(audience("trimmed"), 0, Long.MAX_VALUE));
-return client.admin().message(new TopicPartition("trimmed", 0), 0).isEmpty();
-});
-Nodes.await("its report", () -> ((ClusterAdmin) client.admin()).backups().reports().get(0).getDisk().getEarlyDeletionsCount() > 0);
-migrate("verify").fails(1, "group robbed lost 3 messages of topic trimmed");
-migrate("verify --ignore-group robbed@trimmed").fails(0, "has 5 messages whose copies were deleted here");
-queue.range(5, 10);
-migrate("verify").ok();
-}
+    @Test
+    void verifyFailsIfAGroupLostCopiesWhoseOriginalsRemain() throws Exception {
+        FakeQueue queue = group("robbed", source.queue("trimmed", "a:0").range(0, 5), 2);
+        migrate(ONCE).ok();
+        queue.range(0, 10);
+        migrate(ONCE).ok();
+        migrate("group robbed").ok();
+        Nodes.await("the early deletion", () -> {
+            runtime("trimmed").trimEarly(new EarlyTrim(audience("trimmed"), 0, Long.MAX_VALUE));
+            return client.admin().message(new TopicPartition("trimmed", 0), 0).isEmpty();
+        });
+        Nodes.await(
+                "its report",
+                () -> ((ClusterAdmin) client.admin())
+                                .backups()
+                                .reports()
+                                .get(0)
+                                .getDisk()
+                                .getEarlyDeletionsCount()
+                        > 0);
+        migrate("verify").fails(1, "group robbed lost 3 messages of topic trimmed");
+        migrate("verify --ignore-group robbed@trimmed").fails(0, "has 5 messages whose copies were deleted here");
+        queue.range(5, 10);
+        migrate("verify").ok();
+    }
 
-@Test
-void unreadablePopStateIsUnknownUnlessTheGroupIsKnownToPull() {
-group("unseen", source.queue("orders", "a:0").range(0, 10), 8);
-migrate(ONCE).ok();
-source.settings.put("popConsumerKVServiceEnable", "true");
-migrate("group unseen --clients classic").ok();
-migrate("verify").fails(1, "unknown whether group unseen left unfinished POP messages");
-group("unseen", source.queue("%RETRY%unseen", "a:0"), 0);
-migrate(ONCE).ok();
-migrate("verify").ok();
-}
+    @Test
+    void unreadablePopStateIsUnknownUnlessTheGroupIsKnownToPull() {
+        group("unseen", source.queue("orders", "a:0").range(0, 10), 8);
+        migrate(ONCE).ok();
+        source.settings.put("popConsumerKVServiceEnable", "true");
+        migrate("group unseen --clients classic").ok();
+        migrate("verify").fails(1, "unknown whether group unseen left unfinished POP messages");
+        group("unseen", source.queue("%RETRY%unseen", "a:0"), 0);
+        migrate(ONCE).ok();
+        migrate("verify").ok();
+    }
 
-@Test
-void aGroupThatPopsByTheBrokersDefaultKeepsItsUnfinishedMessages() {
-group("implicit", source.queue("orders", "a:0").range(0, 10), 8);
-source.settings.put("defaultMessageRequestMode", "POP");
-pop(TIMERS, "implicit", "orders", "ck", "so:7,n:1", 9);
-migrate(ONCE).ok();
-assertThat(migrate("group implicit --clients classic").ok()).contains("with 1 unfinished message");
-assertThat(bodies("%RETRY%implicit", 0)).containsExactly("7");
-}
+    @Test
+    void aGroupThatPopsByTheBrokersDefaultKeepsItsUnfinishedMessages() {
+        group("implicit", source.queue("orders", "a:0").range(0, 10), 8);
+        source.settings.put("defaultMessageRequestMode", "POP");
+        pop(TIMERS, "implicit", "orders", "ck", "so:7,n:1", 9);
+        migrate(ONCE).ok();
+        assertThat(migrate("group implicit --clients classic").ok()).contains("with 1 unfinished message");
+        assertThat(bodies("%RETRY%implicit", 0)).containsExactly("7");
+    }
 
-private Trimmable trimmable(String topic) { return runtime(topic).trimmable(audience(topic)).join(); }
+    private Trimmable trimmable(String topic) {
+        return runtime(topic).trimmable(audience(topic)).join();
+    }
 
-private PartitionRuntime runtime(String topic) {
-return Objects.requireNonNull(gateway.node.view().partitions().get(gateway.node.api().image().topic(topic).orElseThrow().group(0)));
-}
+    private PartitionRuntime runtime(String topic) {
+        return Objects.requireNonNull(gateway.node
+                .view()
+                .partitions()
+                .get(gateway.node.api().image().topic(topic).orElseThrow().group(0)));
+    }
 
-private Audience audience(String topic) {
-return Objects.requireNonNull(Audience.byTopic(gateway.node.api().image()).get(runtime(topic).id().topicUid()));
-}
+    private Audience audience(String topic) {
+        return Objects.requireNonNull(Audience.byTopic(gateway.node.api().image())
+                .get(runtime(topic).id().topicUid()));
+    }
 
     private FakeQueue group(String name, FakeQueue queue, long offset) {
         source.groups.put(name, List.of());

@@ -57,9 +57,11 @@ final class GroupCheck {
                 problems.add(
                         "group " + group
                                 + " left unfinished POP messages at the source; move it again when they are due, with --allow-repeats");
-} else if (pop.unknown() != null && after.of(group, TopicNames.RETRY_PREFIX + group).isEmpty()) {
-problems.add("it is unknown whether group " + group + " left unfinished POP messages: " + pop.unknown() + " (if its consumers only pull, add --ignore-group " + group + ")");
-}
+            } else if (pop.unknown() != null
+                    && after.of(group, TopicNames.RETRY_PREFIX + group).isEmpty()) {
+                problems.add("it is unknown whether group " + group + " left unfinished POP messages: " + pop.unknown()
+                        + " (if its consumers only pull, add --ignore-group " + group + ")");
+            }
         });
         return problems;
     }

@@ -61,7 +61,8 @@ final class GroupMove {
         SortedSet<String> topics = topics(offsets);
         boolean popMode = source.isInPopMode(group);
         boolean withPop = clients != Migration.Clients.CLASSIC
-                || popMode || source.mayPopByDefault()
+                || popMode
+                || source.mayPopByDefault()
                 || !PopState.retryTopics(group, offsets).isEmpty();
         PopState pop = new PopState(source, withPop ? Set.of(group) : Set.of(), offsets);
         boolean classic = isClassic(settings, popMode, pop, offsets);

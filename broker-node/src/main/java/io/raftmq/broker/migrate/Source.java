@@ -328,11 +328,15 @@ final class Source implements AutoCloseable {
         return false;
     }
 
-/** Whether classic consumers without a request mode of their own may use POP. True if a broker does not show its settings. */
-boolean mayPopByDefault() {
-try { return brokers().stream().anyMatch(broker -> "POP".equals(settings(broker).get("defaultMessageRequestMode")));
-} catch (IllegalStateException refused) { return true; }
-}
+    /** Whether classic consumers without a request mode of their own may use POP. True if a broker does not show its settings. */
+    boolean mayPopByDefault() {
+        try {
+            return brokers().stream()
+                    .anyMatch(broker -> "POP".equals(settings(broker).get("defaultMessageRequestMode")));
+        } catch (IllegalStateException refused) {
+            return true;
+        }
+    }
 
     private static Map<String, String> fields(String topic, SourceQueue queue) {
         return new HashMap<>(Map.of("topic", topic, "queueId", Integer.toString(queue.id()), "bname", queue.broker()));

@@ -1,9 +1,9 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.runtime.Audience;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
+import io.raftmq.broker.runtime.Audience;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ClusterDescription;
@@ -64,8 +64,8 @@ final class Target implements AutoCloseable {
         }
         this.admin = admin;
         this.options = options;
-        checkpointGroup =
-                Audience.MIRROR_GROUP_PREFIX + Integer.toHexString(cluster.clusterId().hashCode());
+        checkpointGroup = Audience.MIRROR_GROUP_PREFIX
+                + Integer.toHexString(cluster.clusterId().hashCode());
         ClientTls tls = ClientTls.of(options);
         threads = new ClientThreads("migrate", 1);
         connections = new Connections(options, tls, threads);

@@ -1,16 +1,16 @@
 package io.raftmq.broker.migrate;
 
 import io.raftmq.broker.gateway.common.TopicNames;
-import io.raftmq.client.wire.proto.EarlyDeletion;
-import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.admin.ClusterAdmin;
-import java.util.HashSet;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.proto.EarlyDeletion;
+import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -27,8 +27,8 @@ final class Verification {
     /** What is not wrong, but still needs the source. */
     private final List<String> pending = new ArrayList<>();
 
-/** The topics of which the source retains messages whose copies are gone. */
-private final Set<String> trimmed = new HashSet<>();
+    /** The topics of which the source retains messages whose copies are gone. */
+    private final Set<String> trimmed = new HashSet<>();
 
     private final List<Object> rows = new ArrayList<>();
     private final Table table =
@@ -63,7 +63,7 @@ private final Set<String> trimmed = new HashSet<>();
         comparisons.forEach(this::judge);
         pending.addAll(waiting.problems());
         pending.addAll(new GroupCheck(source, target).problems(job, ignoredGroups));
-checkEarlyDeletions(ignoredGroups);
+        checkEarlyDeletions(ignoredGroups);
         warnOfAbandonedTransactions();
         List<String> reasons =
                 Stream.concat(problems.stream(), pending.stream()).toList();
@@ -98,17 +98,28 @@ checkEarlyDeletions(ignoredGroups);
                 : "The selected topics and groups no longer need RocketMQ. Others may: verify without --topic and --group.";
     }
 
-/** A trim moves a group's offset, so only the nodes' counts show that the group missed messages. */
-private void checkEarlyDeletions(List<String> ignored) {
-if (trimmed.isEmpty()) { return; }
-Set<String> groups = source.groups().keySet();
-for (NodeReport node : ((ClusterAdmin) target.admin()).backups().reports()) {
-for (EarlyDeletion loss : node.getDisk().getEarlyDeletionsList()) {
-String group = loss.getGroup();
-String topic = TopicNames.toClient(loss.getTopic());
-if (loss.getUnconsumed() > 0 && trimmed.contains(topic) && groups.contains(group) && !ignored.contains(group) && !ignored.contains(group + "@" + topic)) {
-pending.add("group " + group + " lost " + Counts.of(loss.getUnconsumed(), "message") + " of topic " + topic + " to a full disk here, and the source may still have them" + " (consume them there, then add --ignore-group " + group + ")");
-}}}}
+    /** A trim moves a group's offset, so only the nodes' counts show that the group missed messages. */
+    private void checkEarlyDeletions(List<String> ignored) {
+        if (trimmed.isEmpty()) {
+            return;
+        }
+        Set<String> groups = source.groups().keySet();
+        for (NodeReport node : ((ClusterAdmin) target.admin()).backups().reports()) {
+            for (EarlyDeletion loss : node.getDisk().getEarlyDeletionsList()) {
+                String group = loss.getGroup();
+                String topic = TopicNames.toClient(loss.getTopic());
+                if (loss.getUnconsumed() > 0
+                        && trimmed.contains(topic)
+                        && groups.contains(group)
+                        && !ignored.contains(group)
+                        && !ignored.contains(group + "@" + topic)) {
+                    pending.add("group " + group + " lost " + Counts.of(loss.getUnconsumed(), "message") + " of topic "
+                            + topic + " to a full disk here, and the source may still have them"
+                            + " (consume them there, then add --ignore-group " + group + ")");
+                }
+            }
+        }
+    }
 
     private void warnOfAbandonedTransactions() {
         for (String broker : source.brokers()) {
@@ -153,9 +164,11 @@ pending.add("group " + group + " lost " + Counts.of(loss.getUnconsumed(), "messa
                     .accept(link + " lacks " + Counts.of(comparison.skipped(), "message")
                             + " that --accept-loss skipped");
         }
-long deleted = from - source.start(link.topic(), link.queue());
-if (deleted > 0) { trimmed.add(link.topic());
-job.warn().accept(link + " has " + Counts.of(deleted, "message") + " whose copies were deleted here"); }
+        long deleted = from - source.start(link.topic(), link.queue());
+        if (deleted > 0) {
+            trimmed.add(link.topic());
+            job.warn().accept(link + " has " + Counts.of(deleted, "message") + " whose copies were deleted here");
+        }
         if (!equal) {
             problems.add(link + " differs: " + originals.count() + " messages with checksum " + originals.checksum()
                     + " at the source, " + copies.count() + " with " + copies.checksum() + " here");

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
  * @param registered the groups that are subscribed to it, whether they have begun to read or not
  */
 public record Audience(String topic, Predicate<String> subscribes, List<ConsumerGroup> registered) {
-/** Begins the name of the group whose offsets are a migration's checkpoints. It writes the messages, and consumes none. */
-public static final String MIRROR_GROUP_PREFIX = "raftmq-migrate-";
+    /** Begins the name of the group whose offsets are a migration's checkpoints. It writes the messages, and consumes none. */
+    public static final String MIRROR_GROUP_PREFIX = "raftmq-migrate-";
 
     /** Every topic's audience, by uid. */
     public static Map<Long, Audience> byTopic(MetadataImage image) {
@@ -38,7 +38,9 @@ public static final String MIRROR_GROUP_PREFIX = "raftmq-migrate-";
                         topic.uid(),
                         new Audience(
                                 topic.name(),
-                                Subscribers.of(image, topic.uid()).and(name -> !name.startsWith(MIRROR_GROUP_PREFIX) || image.group(name).isPresent()),
+                                Subscribers.of(image, topic.uid())
+                                        .and(name -> !name.startsWith(MIRROR_GROUP_PREFIX)
+                                                || image.group(name).isPresent()),
                                 groups.getOrDefault(topic.name(), List.of()))));
         return all;
     }

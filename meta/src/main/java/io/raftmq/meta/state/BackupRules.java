@@ -19,6 +19,7 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.meta.model.Quota;
 import io.raftmq.meta.model.RouteAnswers;
+import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
 import io.raftmq.meta.proto.GroupConfigured;
@@ -163,6 +164,8 @@ final class BackupRules {
                             .reduce(image.cluster().subscriptionFloor(), Math::max))
                     .setAutoCreateTopics(image.settings().autoCreateTopics())
                     .setDefaultPartitions(image.settings().defaultPartitions())
+                    .setKeepsUnconsumed(SettingOverride.KEEP_UNCONSUMED.equals(
+                            image.overrides().get(SettingOverride.KEEP_UNCONSUMED.id())))
                     .setUsers(image.users().size()));
         }
 

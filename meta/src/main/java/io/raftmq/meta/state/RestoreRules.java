@@ -12,6 +12,7 @@ import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.proto.GroupAssigned;
@@ -24,6 +25,7 @@ import io.raftmq.meta.record.AssignmentValues;
 import io.raftmq.meta.record.ClusterValues;
 import io.raftmq.meta.record.GroupSettingsValues;
 import io.raftmq.meta.record.GroupValues;
+import io.raftmq.meta.record.OverrideValues;
 import io.raftmq.meta.record.QuotaValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +78,9 @@ final class RestoreRules {
                 .setSettingsChanged(ClusterValues.of(image.settings()).toBuilder()
                         .setAutoCreateTopics(backup.getAutoCreateTopics())
                         .setDefaultPartitions(backup.getDefaultPartitions()));
+        if (backup.getKeepsUnconsumed() && !image.overrides().containsKey(SettingOverride.KEEP_UNCONSUMED.id())) {
+            records.addRecordsBuilder().setOverrideChanged(OverrideValues.of(SettingOverride.KEEP_UNCONSUMED));
+        }
         return new Decision(records.build().getRecordsList(), after -> DONE);
     }
 

@@ -18,9 +18,11 @@ import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataResponse;
 import io.raftmq.client.wire.proto.RestorePartition;
 import io.raftmq.client.wire.proto.RestorePartitionStep;
+import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.proto.ClusterFormed;
 import io.raftmq.meta.proto.FeatureLevelRaised;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.OverrideValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +123,23 @@ class BackupRulesTest {
                     .build()));
         }
         assertThat(world.image.cluster().formerIds()).containsExactly("at-3");
+    }
+
+    @Test
+    void theClustersRefusePolicyIsRestored() {
+        World source = current();
+        SettingOverride policy = new SettingOverride(SettingOverride.ALL_NODES, "disk.full.policy", "refuse");
+        source.commit(List.of(MetaRecord.newBuilder()
+                .setOverrideChanged(OverrideValues.of(policy))
+                .build()));
+        BackupMetadataResponse backup = (BackupMetadataResponse) source.ask(ApiKey.BACKUP_METADATA, FIRST);
+        World target = current();
+        target.ask(
+                ApiKey.RESTORE_METADATA,
+                RestoreMetadataRequest.newBuilder()
+                        .setCluster(backup.getCluster())
+                        .build());
+        assertThat(target.image.overrides().values()).containsExactly(policy);
     }
 
     private static long step(World world, RestorePartition.Builder request, RestorePartitionStep step) {

@@ -93,6 +93,7 @@ public final class BackupRun {
                         .filter(gap -> uids.contains(gap.getTopicUid()))
                         .toList())
                 .setGroupTopicsLast(true)
+                .setDuringRestore(topics.size() < after.getTopicsCount())
                 .build();
     }
 

@@ -41,6 +41,11 @@ public final class Prune {
         for (int i = ids.size() - 1; i >= 0 && (i >= first || !complete); i--) {
             BackupManifest manifest = backups.manifest(ids.get(i));
             if (kept.isEmpty()) {
+                if (manifest.getDuringRestore() && first > 0) {
+                    throw new IOException(
+                            "the newest backup lacks a topic that was being restored, perhaps from an older one:"
+                                    + " finish that restore or delete its topic, and take a backup before pruning");
+                }
                 manifest.getGapsList().forEach(gap -> lacking.add(PartitionId.of(gap)));
             }
             boolean hasLastCopy = lacking.removeAll(

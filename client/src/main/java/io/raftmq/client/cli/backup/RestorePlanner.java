@@ -74,6 +74,9 @@ final class RestorePlanner {
             RestoreChecks.checkNames(manifest, topics, metadata, whole);
         }
         count(whole);
+        if (!whole && forecast.sum() == null) {
+            checkUnknownGroups();
+        }
         checkGaps();
         RestoreRoom room = RestoreRoom.of(cluster);
         room.requireAnyPlacement(
@@ -150,6 +153,20 @@ final class RestorePlanner {
             notes.add("the messages that were in " + topic.getName()
                     + " are not delivered again, since that topic was deleted: restore it with --topic"
                     + (current == null ? "" : " and --as"));
+        }
+    }
+
+    /** A node of 0.2.0 cannot name a topic's groups, so any missing retry or dead letter topic may be theirs. */
+    private void checkUnknownGroups() throws IOException {
+        List<String> missing = manifest.getTopicsList().stream()
+                .filter(GroupTopics::includes)
+                .map(BackupTopic::getName)
+                .filter(name -> !existing.containsKey(name))
+                .toList();
+        if (!missing.isEmpty() && !options.allowIncomplete() && chosen().noneMatch(GroupTopics::includes)) {
+            throw new IOException("a node runs an older release, and cannot tell whether the topic's groups need "
+                    + String.join(", ", missing)
+                    + ": restore those first with --topic, finish the upgrade, or add --allow-incomplete");
         }
     }
 

@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.admin.ClusterAdmin;
+import io.raftmq.client.fake.FakeCluster;
+import io.raftmq.client.fake.Fault;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.BackupEntryDecoder;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
+import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupPoint;
 import java.io.IOException;
@@ -25,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -221,6 +229,27 @@ class BackupFormatTest {
             transfer.moved(32 << 10);
         }
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(120));
+    }
+
+    @Test
+    void anOlderNodeDoesNotLetATopicReturnWithoutItsRetries() throws IOException {
+        write(LATER, "\0\0\0\1\0\0\0\0\2"); // one empty block of rows
+        BackupManifest.Builder manifest = backups.manifest(LATER).toBuilder();
+        manifest.addTopicsBuilder().setUid(8).setName("%RETRY%billing").setPartitions(1);
+        Fault metadata = new Fault.Respond(BackupMetadataResponse.newBuilder()
+                .setCluster(manifest.getCluster())
+                .build());
+        Map<ApiKey, Fault> responses =
+                Map.of(ApiKey.BACKUP_METADATA, metadata, ApiKey.RESTORE_SURVEY, Fault.refuse(ErrorCode.UNKNOWN_API));
+        RestorePlan.Options options =
+                new RestorePlan.Options("orders", List.of(), null, null, null, false, false, false);
+        try (FakeCluster cluster = new FakeCluster(1);
+                RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
+            cluster.brokers.get(0).script(frame -> responses.get(frame.api()));
+            assertThatThrownBy(() -> RestorePlan.of(
+                            backups, manifest.build(), ((ClusterAdmin) client.admin()).backups(), options))
+                    .hasMessageContaining("groups need %RETRY%billing");
+        }
     }
 
     private void assertRefused(String key, byte[] content, String reason) throws IOException {
