@@ -1,5 +1,8 @@
 package io.raftmq.client.objectstore;
 
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public record S3Address(String location, String server, String bucketPath, String root) {
     private static final Pattern LOCATION = Pattern.compile("s3://([\\w.-]+)((?:/[\\w.=-]+)*)/?");
-    private static final Pattern ENDPOINT = Pattern.compile("(https?://)([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/?");
+    private static final Pattern ENDPOINT = Pattern.compile("(https?://)([a-z0-9._-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/?");
     private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
 
     /** Amazon S3, Alibaba OSS, Tencent COS and Huawei OBS. Other hosts in their domains may be anybody's servers. */
@@ -24,6 +27,14 @@ public record S3Address(String location, String server, String bucketPath, Strin
 
     /** @param addressing auto, path or virtual */
     public static S3Address of(String location, String endpoint, String addressing) {
+        return of(location, endpoint, addressing, InetAddress::getByName);
+    }
+
+    interface Resolver {
+        InetAddress resolve(String host) throws UnknownHostException;
+    }
+
+    static S3Address of(String location, String endpoint, String addressing, Resolver resolver) {
         Matcher store = LOCATION.matcher(location);
         if (!store.matches()) {
             throw new IllegalArgumentException(
@@ -31,11 +42,10 @@ public record S3Address(String location, String server, String bucketPath, Strin
         }
         Matcher url = ENDPOINT.matcher(endpoint.toLowerCase(Locale.ROOT));
         if (!url.matches()) {
-            throw new IllegalArgumentException(
-                    "--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]; a host name has only letters, digits, dots and hyphens");
+            throw new IllegalArgumentException("--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]");
         }
         String bucket = store.group(1);
-        String host = url.group(2);
+        String host = url.group(2).contains("_") ? numeric(url.group(1), url.group(2), resolver) : url.group(2);
         boolean virtual = switch (addressing) {
             // A wildcard certificate does not cover a bucket with dots.
             case "auto" -> VIRTUAL_HOSTS.matcher(host).matches() && bucket.matches(LABEL);
@@ -55,6 +65,20 @@ public record S3Address(String location, String server, String bucketPath, Strin
                 url.group(1) + (virtual ? bucket + "." : "") + host + port + "/",
                 virtual ? "" : bucket,
                 store.group(2).isEmpty() ? "" : store.group(2).substring(1) + "/");
+    }
+
+    /** Container names often have underscores, which the JDK's HTTP client does not take in a URL. */
+    private static String numeric(String scheme, String host, Resolver resolver) {
+        if (scheme.equals("https://")) {
+            throw new IllegalArgumentException(
+                    "--s3-endpoint: no certificate is valid for " + host + "; use a name without an underscore");
+        }
+        try {
+            String address = resolver.resolve(host).getHostAddress();
+            return address.contains(":") ? "[" + address + "]" : address;
+        } catch (UnknownHostException e) {
+            throw new UncheckedIOException("--s3-endpoint: unknown host " + host, e);
+        }
     }
 
     String path(String key) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -145,6 +146,13 @@ class S3StoreTest {
         }
         assertThatThrownBy(() -> S3Address.of("s3://b", server.url(), "virtual"))
                 .hasMessageContaining("not a host name");
+    }
+
+    @Test
+    void aContainerNameMayHaveAnUnderscore() {
+        assertThat(S3Address.of("s3://b", "http://shop_s3_1:9000", "auto", host -> InetAddress.getByName("127.0.0.1"))
+                        .server())
+                .isEqualTo("http://127.0.0.1:9000/");
     }
 
     private static void sendHalf(HttpExchange exchange) throws IOException {
