@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /**
  * The groups that a topic's messages are owed to.
  *
- * @param subscribes see {@link Subscribers#of}
+ * @param subscribes whether a group that has a position in the topic still counts
  * @param registered the groups that are subscribed to it, whether they have begun to read or not
  */
 public record Audience(String topic, Predicate<String> subscribes, List<ConsumerGroup> registered) {
@@ -37,12 +37,16 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
                 .forEach(topic -> all.put(
                         topic.uid(),
                         new Audience(
-                                topic.name(),
-                                Subscribers.of(image, topic.uid())
-                                        .and(name -> !name.startsWith(MIRROR_GROUP_PREFIX)
-                                                || image.group(name).isPresent()),
-                                groups.getOrDefault(topic.name(), List.of()))));
+                                topic.name(), owed(image, topic.uid()), groups.getOrDefault(topic.name(), List.of()))));
         return all;
+    }
+
+    /** A classic group's subscriptions are those of its live members, so it keeps its backlog while this topic's members are down. */
+    private static Predicate<String> owed(MetadataImage image, long topicUid) {
+        Predicate<String> subscribes = Subscribers.of(image, topicUid);
+        return name -> image.group(name)
+                .map(group -> group.classic() || subscribes.test(name))
+                .orElseGet(() -> subscribes.test(name) && !name.startsWith(MIRROR_GROUP_PREFIX));
     }
 
     /**
