@@ -163,8 +163,7 @@ final class RecoverCommand implements Callable<Integer> {
                                         + " was changed. Add --confirm to carry out this plan: it cannot be undone, and the lost"
                                         + " nodes' data directories can never join again.";
                             case INTERRUPTED -> "This recovery was interrupted. Add --confirm to finish it.";
-                            case DONE ->
-                                "The recovery is complete. Start the surviving nodes, and restart all clients.";
+                            case DONE -> "The recovery is complete. " + RecoveryReport.nextSteps(proposal.plan());
                         });
     }
 

@@ -78,7 +78,9 @@ class BackupEdgesTest {
 
         tool.run(0, "topic delete %DEAD%billing --yes");
         topic("%DEAD%billing", 1);
-        assertThat(tool.run(1, "restore STORE --topic orders --as copy"))
+        assertThat(tool.run(1, "restore STORE --topic orders --as copy --yes"))
+                .contains("that were in %DEAD%billing are not delivered", "--allow-incomplete");
+        assertThat(tool.run(0, "restore STORE --topic orders --as copy --yes --allow-incomplete"))
                 .contains("that were in %DEAD%billing are not delivered");
     }
 

@@ -79,7 +79,8 @@ final class RecoverTest {
                     .as("node 1 is done, but node 2 is not")
                     .isEqualTo(3);
             waiting = RecoverRun.waitOn(cluster, 2);
-            assertThat(recover(1, "--lost-nodes", "3", "--confirm").output()).contains("The recovery is complete");
+            assertThat(recover(1, "--lost-nodes", "3", "--confirm").output())
+                    .contains("The recovery is complete", "before any producer starts");
             assertThat(waiting.join().status()).isZero();
 
             cluster.startTogether(1, 2);

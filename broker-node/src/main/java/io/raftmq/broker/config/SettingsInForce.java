@@ -97,11 +97,12 @@ public final class SettingsInForce {
         List<String> hazards = new ArrayList<>();
         if (isLowered(Setting.DISK_TRIM_PERCENT, before) && number(Setting.DISK_TRIM_PERCENT) <= diskUsedPercent) {
             hazards.add("the disk is " + diskUsedPercent + " % full, so disk.trim.percent="
-                    + number(Setting.DISK_TRIM_PERCENT) + " would delete the oldest messages now");
+                    + number(Setting.DISK_TRIM_PERCENT)
+                    + " would delete messages now wherever this node completes a majority that is short of space");
         }
         if (isLowered(Setting.DISK_REFUSE_PERCENT, before) && number(Setting.DISK_REFUSE_PERCENT) <= diskUsedPercent) {
             hazards.add("the disk is " + diskUsedPercent + " % full, so disk.refuse.percent="
-                    + number(Setting.DISK_REFUSE_PERCENT) + " would refuse all sends");
+                    + number(Setting.DISK_REFUSE_PERCENT) + " would refuse all sends that need this node");
         }
         if (deletesUnconsumed()
                 && !before.deletesUnconsumed()

@@ -115,6 +115,18 @@ public final class RecoveryReport {
         return group.getTopic().isEmpty() ? "(uid " + group.getTopicUid() + ")" : group.getTopic();
     }
 
+    /** What the operator does once the plan has been carried out. */
+    public static String nextSteps(RecoveryPlan plan) {
+        boolean lost = plan.getGroupsList().stream()
+                .map(RecoveryGroup::getOutcome)
+                .anyMatch(outcome ->
+                        outcome == RecoveryOutcome.RECOVERY_EMPTY || outcome == RecoveryOutcome.RECOVERY_OFFLINE);
+        return lost
+                ? "Start the surviving nodes. If you have a backup, restore the empty and offline partitions before any producer starts:"
+                        + " raftmq restore STORE --topic TOPIC --partition N. Then restart all clients."
+                : "Start the surviving nodes, and restart all clients.";
+    }
+
     private static String outcome(RecoveryOutcome outcome) {
         return outcome.name().replace("RECOVERY_", "").toLowerCase(Locale.ROOT);
     }
@@ -128,7 +140,7 @@ public final class RecoveryReport {
             notes.add("copied again to nodes " + group.getCopiedAgainList());
         }
         if (group.getLaterEntries() > 0) {
-            notes.add(group.getLaterEntries() + " later log entries are kept");
+            notes.add(Counts.of(group.getLaterEntries(), "later log entry is", "later log entries are") + " kept");
         }
         if (group.getSetAsideCount() > 0) {
             notes.add("set aside on nodes " + group.getSetAsideList());

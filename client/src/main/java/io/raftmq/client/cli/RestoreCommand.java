@@ -86,7 +86,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--allow-incomplete",
-            description = "Accept a backup that lacks partitions, or has only older copies of them")
+            description =
+                    "Accept a backup that lacks partitions, or has only older copies of them, and a topic without its retry topics")
     private boolean allowIncomplete;
 
     RestoreCommand(RootCommand root) {

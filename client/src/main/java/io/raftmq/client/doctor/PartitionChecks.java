@@ -83,7 +83,7 @@ final class PartitionChecks {
                     WARNING,
                     "under-replicated",
                     "partitions with a replica that is down, missing or behind: " + some(underReplicated),
-                    "Restart the nodes that are down, and let them catch up. Until then stop no other node."
+                    "Restart the nodes that are down, or replace lost ones with empty nodes, and let them catch up. Until then stop no other node."
                             + see("recovery"));
         }
         if (!fewReplicas.isEmpty() && metadata.getNodesCount() >= SAFE_REPLICAS) {

@@ -150,7 +150,11 @@ class S3StoreTest {
 
     @Test
     void aContainerNameMayHaveAnUnderscore() {
-        assertThat(S3Address.of("s3://b", "http://shop_s3_1:9000", "auto", host -> InetAddress.getByName("127.0.0.1"))
+        assertThat(S3Address.of(
+                                "s3://b",
+                                "http://shop_s3_1:9000",
+                                "auto",
+                                host -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))
                         .server())
                 .isEqualTo("http://127.0.0.1:9000/");
     }

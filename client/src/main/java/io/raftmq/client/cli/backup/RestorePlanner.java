@@ -135,24 +135,35 @@ final class RestorePlanner {
         for (int i = 0; i < topics.size(); i++) {
             forecast.add(topics.get(i));
             if (!others.isEmpty()) {
-                forecast.groups().stream()
-                        .flatMap(GroupTopics::of)
-                        .map(others::remove)
-                        .filter(Objects::nonNull)
-                        .forEach(this::bringAlong);
+                for (String name :
+                        forecast.groups().stream().flatMap(GroupTopics::of).toList()) {
+                    BackupTopic needed = others.remove(name);
+                    if (needed != null) {
+                        bringAlong(needed);
+                    }
+                }
             }
         }
     }
 
-    private void bringAlong(BackupTopic topic) {
+    private void bringAlong(BackupTopic topic) throws IOException {
         BackupTopic current = existing.get(topic.getName());
         if (!options.inPlace() && (current == null || hasBegun(topic, pausesDeadlines))) {
             topics.add(target(topic));
             notes.add(topic.getName() + " is restored too: it holds messages that its group has failed on");
-        } else if (current == null || current.getUid() != topic.getUid()) {
-            notes.add("the messages that were in " + topic.getName()
-                    + " are not delivered again, since that topic was deleted: restore it with --topic"
-                    + (current == null ? "" : " and --as"));
+        } else if (current == null || (current.getUid() != topic.getUid() && !hasBegun(topic, pausesDeadlines))) {
+            String loss = "the messages that were in " + topic.getName()
+                    + " are not delivered again, since that topic was deleted";
+            if (!options.allowIncomplete()) {
+                throw new IOException(loss
+                        + (current == null
+                                ? ": restore it first with --topic"
+                                : ": drain the new topic of that name, stop its group and delete the topic")
+                        + ", or add --allow-incomplete");
+            }
+            notes.add(loss);
+        } else if (options.inPlace()) {
+            notes.add("its groups also rely on " + topic.getName() + ": restore any lost partitions of that topic too");
         }
     }
 
@@ -190,7 +201,8 @@ final class RestorePlanner {
         if (!pausesDeadlines) {
             notes.add("below feature level " + LOSSLESS_LEVEL
                     + " the time since the backup counts: old messages, dead letters and open transactions"
-                    + " expire as their topic opens. Raise the level before the restore to keep them");
+                    + " expire as their topic opens, and a RocketMQ retry that failed again during the backup can be missed."
+                    + " Raise the level before the restore to keep them");
         }
         Set<Long> withGaps =
                 manifest.getGapsList().stream().map(BackupGap::getTopicUid).collect(Collectors.toSet());
@@ -201,7 +213,7 @@ final class RestorePlanner {
                         !manifest.getGroupTopicsLast() || options.inPlace() || withGaps.contains(topic.getUid()))) {
             notes.add(
                     "a retry or dead letter topic was saved before its RocketMQ group's offsets, and may lack messages that the group has passed:"
-                            + " afterwards, use raftmq group reset to return the group to its progress before that backup began");
+                            + " afterwards, use raftmq group reset-offset to return the group to its progress before that backup began");
         }
     }
 
