@@ -403,15 +403,8 @@
 
   <profiles>
     <profile>
-      <!-- Dependency rules, formatting and Error Prone; NullAway for main sources. A build that only wants the jars
-           (-Dmaven.test.skip=true, as the scripts in deploy run it) neither runs nor downloads these tools. -->
-      <id>static-analysis</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>!true</value>
-        </property>
-      </activation>
+      <!-- Error Prone, and NullAway for main sources. They take longer than the compiler itself, so CI runs them beside the tests. -->
+      <id>lint</id>
       <properties>
         <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.*</errorprone.plugin>
       </properties>
@@ -457,6 +450,19 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Dependency rules and formatting. A build that only wants the jars
+           (-Dmaven.test.skip=true, as the scripts in deploy run it) neither runs nor downloads these tools. -->
+      <id>static-analysis</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

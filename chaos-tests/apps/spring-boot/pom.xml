@@ -73,14 +73,8 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone, switched off in the same ways as in the root POM. -->
-      <id>static-analysis</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>!true</value>
-        </property>
-      </activation>
+      <!-- Error Prone, as in the root POM. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
