@@ -35,10 +35,10 @@ public final class Router {
         WebResponse render(WebRequest request, HttpError error);
     }
 
-    record Entry(Route route, List<String> segments, AsyncHandler handler) {
-        /** The pattern without its parameters' names. Literals sort before parameters. */
-        String shape() {
-            return route.pattern().replaceAll("\\{[^/]*}", "\uffff");
+    /** The shape is the pattern without its parameters' names. Literals sort before parameters. */
+    record Entry(Route route, List<String> segments, String shape, AsyncHandler handler) {
+        Entry(Route route, List<String> segments, AsyncHandler handler) {
+            this(route, segments, route.pattern().replaceAll("\\{[^/]*}", "\uffff"), handler);
         }
 
         /** The path parameters, or null if the path does not match. */
