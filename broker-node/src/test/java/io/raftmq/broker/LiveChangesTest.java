@@ -157,6 +157,9 @@ class LiveChangesTest {
         if (!cluster.isRunning(4)) {
             cluster.join(4);
         }
+        Nodes.await(
+                "node 4 has reported its room",
+                () -> !admin.planRebalance().moves().isEmpty());
         for (String command : commandsOf("rebalance.md")) {
             String output = cli(1, 0, command);
             if (command.endsWith("--dry-run")) {

@@ -7,6 +7,7 @@ import io.raftmq.store.StoreStats;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,9 @@ public final class DiskWatch {
     private volatile int trimPercent;
     private volatile int refusePercent;
     private volatile Reading reading = new Reading(0, DiskLevel.DISK_AMPLE, 0, 0, 0, 0, 0, 0);
+    private @Nullable Sample latest;
+
+    private record Sample(StoreStats stats, long reclaimable, long diskTotal, long diskFree) {}
 
     /** The file system that the data lie on. */
     public interface DiskSpace {
@@ -94,10 +98,14 @@ public final class DiskWatch {
         refusePercent = settings.refusePercent();
     }
 
-    /** Changes the percentages at which the node is short of space and full. */
-    public void thresholds(int trim, int refuse) {
+    /** Changes the percentages at which the node is short of space and full. They apply at once, to the latest measurement. */
+    public synchronized void thresholds(int trim, int refuse) {
+        boolean changed = trim != trimPercent || refuse != refusePercent;
         trimPercent = trim;
         refusePercent = refuse;
+        if (changed && latest != null) {
+            publish(latest);
+        }
     }
 
     /** Measures anew. Touches the file system. */
@@ -106,22 +114,28 @@ public final class DiskWatch {
             long reclaimable =
                     reclaimableBytes.getAsLong(); // first: a segment that goes meanwhile must not count as used
             StoreStats stats = store.get();
-            Reading now = measure(stats, reclaimable, space.totalBytes(), space.usableBytes() + stats.logBytesSpare());
-            boolean wasFull = refusesSends();
-            sends.set(now.forSends());
-            copies.set(now.headroom() - Math.min(MAX_PREALLOCATION, settings.segmentBytes()));
-            replication.set(stats.logBytesLeft());
-            reading = now;
-            if (wasFull != refusesSends()) {
-                LOG.warn(
-                        "disk: {} % in use; {}",
-                        now.usedPercent(),
-                        wasFull
-                                ? "sends are accepted again"
-                                : "sends are refused for partitions that need this node for a quorum");
-            }
+            publish(new Sample(stats, reclaimable, space.totalBytes(), space.usableBytes() + stats.logBytesSpare()));
         } catch (IOException e) {
             LOG.error("disk: cannot read the file system's free space", e);
+        }
+    }
+
+    private synchronized void publish(Sample sample) {
+        latest = sample;
+        StoreStats stats = sample.stats();
+        Reading now = measure(stats, sample.reclaimable(), sample.diskTotal(), sample.diskFree());
+        boolean wasFull = refusesSends();
+        sends.set(now.forSends());
+        copies.set(now.headroom() - Math.min(MAX_PREALLOCATION, settings.segmentBytes()));
+        replication.set(stats.logBytesLeft());
+        reading = now;
+        if (wasFull != refusesSends()) {
+            LOG.warn(
+                    "disk: {} % in use; {}",
+                    now.usedPercent(),
+                    wasFull
+                            ? "sends are accepted again"
+                            : "sends are refused for partitions that need this node for a quorum");
         }
     }
 
