@@ -236,15 +236,15 @@ class MigrationCutoverTest extends MigrationFixture {
 
     @Test
     void copiesDoNotCountAsConsumedUntilAGroupHasConsumedThem() {
-        FakeQueue queue = group("finished", source.queue("orders", "a:0").range(0, 5), 10);
+        FakeQueue queue = group("finished", source.queue("unread", "a:0").range(0, 5), 10);
         migrate(ONCE).ok();
         queue.range(0, 10);
         migrate(ONCE).ok();
-        Trimmable unread = trimmable("orders");
+        Trimmable unread = trimmable("unread");
         assertThat(unread.consumed().end()).isLessThan(unread.end());
 
         migrate("group finished").ok();
-        Trimmable read = trimmable("orders");
+        Trimmable read = trimmable("unread");
         assertThat(read.consumed().end()).isEqualTo(read.end());
     }
 

@@ -28,8 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** RocketMQ's clients against a node that requires signatures and TLS. RaftMQ only: users and grants are its own. */
+@Isolated // its JVM starts would starve the shared cluster
 class GuardTest {
     private static final String SECRET = "geheim-schlüssel";
     private static Broker broker;
