@@ -80,7 +80,7 @@ final class RecoverCorruptionTest {
             assertThat(cluster.node(2).view().store().localGroups()).doesNotContain(new GroupId(half, 1));
             assertThat(Orders.command(cluster.node(1), 1, "partition move half 1 --to 2"))
                     .contains("is offline");
-            assertThat(Orders.command(cluster.node(1), 1, "doctor")).contains("left offline");
+            assertThat(Orders.command(cluster.node(1), 5, "doctor")).contains("left offline");
             assertThat(Orders.command(cluster.node(1), 0, "cluster partitions")).contains("half");
             try (Orders orders = Orders.at(cluster.node(2))) {
                 orders.send("half", 0, 4);
