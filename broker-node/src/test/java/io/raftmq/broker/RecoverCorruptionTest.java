@@ -107,7 +107,7 @@ final class RecoverCorruptionTest {
                 orders.create("shared", 5);
                 orders.create("both", 5);
             }
-            stopCaughtUp(cluster, 1, 2);
+            stopWithNodeTwoBehind(cluster);
             log(cluster, 1).zero("shared#1.", 300, 700);
             log(cluster, 2).zero("shared#3.", 0, 4);
             for (int node = 1; node <= 2; node++) {
@@ -234,6 +234,22 @@ final class RecoverCorruptionTest {
             }
         }
         IntStream.of(nodes).forEach(cluster::stop);
+    }
+
+    /** The longest log continues, and a leader may append until it stops. So node 2 gets its directory of an earlier term. */
+    private void stopWithNodeTwoBehind(TestCluster cluster) throws Exception {
+        stopCaughtUp(cluster, 1, 2);
+        Path data = cluster.directory(2);
+        Path earlier = dir.resolve("earlier");
+        try (var files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, earlier.resolve(data.relativize(file)));
+            }
+        }
+        cluster.startTogether(1, 2);
+        stopCaughtUp(cluster, 1, 2);
+        Files.move(data, dir.resolve("later"));
+        Files.move(earlier, data);
     }
 
     /** As after a crash before the state's first flush. */
