@@ -85,6 +85,10 @@ final class RetryingConsumers implements AutoCloseable {
         consumer.subscribe(TOPIC, "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             context.setDelayLevelWhenNextConsume(1);
+            if (retries == Integer.MAX_VALUE) {
+                // If a send-back meets the killed node, the client itself picks a delay by this count: 10 s to 2 h.
+                messages.get(0).setReconsumeTimes(0);
+            }
             return handler.test(group, new String(messages.get(0).getBody(), UTF_8))
                     ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
                     : ConsumeConcurrentlyStatus.RECONSUME_LATER;
