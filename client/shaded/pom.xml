@@ -155,6 +155,8 @@
                     <exclude>io/raftmq/client/cli/**</exclude>
                     <exclude>io/raftmq/client/objectstore/**</exclude>
                     <exclude>**/*.proto</exclude>
+                    <!-- Only nodes exchange these messages. -->
+                    <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?Recover.*]</exclude>
                   </excludes>
                 </filter>
                 <filter>
