@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A store below a prefix of an S3 bucket. Each attempt of a request is signed anew, and includes reading the response. */
+/** A store below a prefix of an S3 bucket. Each attempt of a request is signed again, and includes reading the response. */
 public final class S3Store implements ObjectStore {
     private static final int MAX_LISTING_BYTES = 8 << 20;
     private static final Set<String> EXPIRED = Set.of("ExpiredToken", "TokenRefreshRequired", "SecurityTokenExpired");

@@ -41,7 +41,7 @@ public final class Rebuild {
         int underway = 0;
         for (Partition partition : image.partitions().values()) {
             if (partition.isRebuilding()) {
-                // One that waits for a dead node or for room must not keep others from being made anew.
+                // One that waits for a dead node or for room must not keep others from being rebuilt.
                 underway += partition.moving() || isAlive(image, partition.rebuilding()) ? 1 : 0;
                 if (mayComeBack(image, partition, reports) || needsAnotherNode(image, partition)) {
                     out.add(partition);
