@@ -62,7 +62,7 @@ final class GroupRules {
         ConsumerGroup known = image.groups().get(name);
         ConsumerGroup group = known == null
                 ? created(request, wanted, image)
-                : changed(known.joined(), request, wanted, image, others, memory, now);
+                : changed(GroupModeRules.admit(known, request), request, wanted, image, others, memory, now);
         if (known == null || known.subscribedChars() < group.subscribedChars()) {
             checkRoom(group, image);
         }
@@ -140,17 +140,6 @@ final class GroupRules {
             SortedSet<String> others,
             LeaderMemory memory,
             long now) {
-        if (known.classic()) {
-            throw new MetaException(
-                    ErrorCode.WRONG_GROUP_MODE,
-                    "group " + known.name() + " belongs to RocketMQ clients: use another group, or delete it first");
-        }
-        if (known.mode() != request.getMode()) {
-            throw new MetaException(
-                    ErrorCode.WRONG_GROUP_MODE,
-                    "group " + known.name() + " has mode " + known.mode() + ", not " + request.getMode()
-                            + ": use another group, or delete it first");
-        }
         if (request.getRevision() < known.revision()) {
             throw new MetaException(
                     ErrorCode.STALE_SUBSCRIPTION,
