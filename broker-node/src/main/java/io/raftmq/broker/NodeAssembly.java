@@ -352,8 +352,14 @@ final class NodeAssembly {
                 partitions::leaderHeard,
                 partitions::findDueChecks);
         GatewayPeers peers = new GatewayPeers(network.links(), api::image);
-        GatewayServices services =
-                new GatewayServices(config, api, access, network.server(), network.links(), network.loops());
+        GatewayServices services = new GatewayServices(
+                config,
+                api,
+                access,
+                network.server(),
+                network.links(),
+                network.loops(),
+                hosting.services().counters().refusals());
         RemotingGateway rocketMq = config.rocketMq().isOn() ? new RemotingGateway(services, peers) : null;
         AuditLog audit =
                 closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));

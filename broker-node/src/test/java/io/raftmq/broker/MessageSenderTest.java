@@ -86,7 +86,8 @@ class MessageSenderTest {
                 node.view().access(),
                 node.view().server(),
                 null,
-                loops));
+                loops,
+                node.view().counters().refusals()));
     }
 
     @Test

@@ -30,8 +30,13 @@ public final class BrokerCounters {
 
     private final TimerCounters timers = new TimerCounters();
 
+    private final HiddenRefusals refusals = new HiddenRefusals();
     private final Elections elections = new Elections();
     private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
+
+    public HiddenRefusals refusals() {
+        return refusals;
+    }
 
     public Elections elections() {
         return elections;

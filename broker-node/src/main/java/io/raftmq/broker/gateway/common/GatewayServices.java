@@ -9,6 +9,7 @@ import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.client.wire.scram.ClusterKey;
@@ -20,7 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of a node that a gateway may use. */
 public record GatewayServices(
-        BrokerConfig config, BrokerApi api, Access access, WireServer server, PeerLinks links, EventLoops loops) {
+        BrokerConfig config,
+        BrokerApi api,
+        Access access,
+        WireServer server,
+        PeerLinks links,
+        EventLoops loops,
+        HiddenRefusals refusals) {
     /** A caller with all permissions, for requests that a gateway makes on its own behalf. */
     public Caller nodeCaller(EventExecutor loop) {
         ClusterKey key = access.key();

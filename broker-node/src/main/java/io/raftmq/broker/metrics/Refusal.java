@@ -1,0 +1,66 @@
+package io.raftmq.broker.metrics;
+
+import io.raftmq.client.wire.ErrorCode;
+import java.util.Locale;
+
+/**
+ * A refusal that a client library does not pass on to its application.
+ *
+ * @param protocol {@code rocketmq}, {@code grpc}, {@code http} or {@code native}
+ * @param group empty if unknown, as may be the topic and the client id
+ * @param topic its native name
+ * @param advice what this client's user can do about it without losing a message
+ */
+public record Refusal(
+        Kind kind, String protocol, String group, String topic, String client, String reason, String advice) {
+
+    public enum Kind {
+        PERMISSION("Check the client's credentials, and the user's grants with raftmq user list."),
+        GROUP_MODE("Stop the group's members of the other kind, or give this application a group of its own."),
+        FILTER("Correct the consumer's filter expression."),
+        SUBSCRIPTION("Check that the topic exists, and compare the subscriptions of the group's members."),
+        DUPLICATE_CLIENT("Give each process its own client id."),
+        LIMIT("Remove what is no longer used, so that the limit is not reached."),
+        COMMIT("The group's position was not stored. Keep the consumer running until its commits succeed."),
+        ACK("The message will be delivered again. Acknowledge it sooner, or allow a longer invisible time."),
+        RETRY("The failed message was not stored for its retry. Keep the consumer running, and remove the cause."),
+        TRANSACTION("Keep a producer of the group running, so that it can answer the transaction's check."),
+        INVALID("Correct the client's settings."),
+        QUOTA("The client is slowed down. If that is not intended, raise the limit with raftmq quota set."),
+        UNAVAILABLE("The client retries. If this lasts, look for partitions without a leader with raftmq doctor.");
+
+        private final String advice;
+
+        Kind(String advice) {
+            this.advice = advice;
+        }
+
+        public static Kind of(ErrorCode code) {
+            return switch (code) {
+                case FORBIDDEN, UNAUTHENTICATED -> PERMISSION;
+                case WRONG_GROUP_MODE -> GROUP_MODE;
+                case BAD_FILTER -> FILTER;
+                case SUBSCRIPTION_CONFLICT, STALE_SUBSCRIPTION, UNKNOWN_TOPIC, UNKNOWN_GROUP -> SUBSCRIPTION;
+                case QUOTA_EXCEEDED -> QUOTA;
+                case NOT_LEADER, NOT_META_LEADER, NOT_READY, TIMED_OUT, BUSY, DISK_FULL, DAMAGED_DATA, INTERNAL ->
+                    UNAVAILABLE;
+                default -> INVALID;
+            };
+        }
+
+        /** General advice, for a caller that has none more specific. */
+        public String advice() {
+            return advice;
+        }
+
+        /** Whether the client gets past it by retrying, with nobody's help. */
+        public boolean isTemporary() {
+            return this == QUOTA || this == UNAVAILABLE;
+        }
+
+        /** Its name in metrics and reports. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+}
