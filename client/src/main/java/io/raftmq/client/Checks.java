@@ -1,5 +1,6 @@
 package io.raftmq.client;
 
+import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * asked for each message, and a text that nobody read took a quarter of a sender's time.
  */
 final class Checks {
-    private static final int MAX_NAME = 127;
+    private static final int MAX_NAME = SystemTopic.MAX_NAME_CHARS;
     private static final long SECONDS_TO_YEAR_10000 = 253_402_300_800L;
 
     /** Messages mostly name the topic of the one before. Unguarded: whatever a thread finds here has passed. */
@@ -122,11 +123,18 @@ final class Checks {
 
     /** A topic, or a group's dead letters in one: {@code %DLQ%GROUP/TOPIC}. */
     static void topicOrDeadLetters(String value) {
-        int between = notNull(value, "topic").startsWith("%DLQ%") ? value.indexOf('/') : -1;
-        if (between >= 0) {
-            name(value.substring("%DLQ%".length(), between), "group");
+        if (SystemTopic.isNarrowed(notNull(value, "topic"))) {
+            name(SystemTopic.DLQ.group(value), "group");
         }
-        name(value.substring(between + 1), "topic");
+        topic(SystemTopic.topicOf(value));
+    }
+
+    /** A topic's name, which may be derived from the longest group name. */
+    static void topic(String value) {
+        String group = notNull(value, "topic").length() > MAX_NAME && !SystemTopic.isNarrowed(value)
+                ? SystemTopic.groupOf(value)
+                : null;
+        name(group == null ? value : group, "topic");
     }
 
     static void utf8AtMost(String value, int bytes, String name) {

@@ -10,7 +10,7 @@ package io.raftmq.client;
  */
 public record ClaimKey(String topic, String group, String key) {
     public ClaimKey {
-        Checks.name(topic, "topic");
+        Checks.topic(topic);
         Checks.name(group, "group");
         Checks.require(!key.isEmpty(), "key must not be empty");
         Checks.utf8AtMost(key, 1_024, "key");

@@ -38,7 +38,7 @@ public final class Message {
     private final int delayLevel;
 
     private Message(Builder builder) {
-        Checks.name(builder.topic, "topic");
+        Checks.topic(builder.topic);
         Checks.between(builder.partition, -1, 9_999, "partition");
         Checks.between(builder.priority, 0, 9, "priority");
         Checks.between(builder.delayLevel, 0, DelayLevels.COUNT, "delay level");

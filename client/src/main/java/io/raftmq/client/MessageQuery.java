@@ -23,7 +23,7 @@ public record MessageQuery(
         @Nullable Instant to,
         Filter filter) {
     public MessageQuery {
-        Checks.name(topic, "topic");
+        Checks.topic(topic);
         Checks.notNull(filter, "filter");
         Checks.between(partition, -1, 9_999, "partition");
         Checks.require(key == null || uniqueId == null, "specify a key or a unique id, not both");

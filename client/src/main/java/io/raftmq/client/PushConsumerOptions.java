@@ -127,7 +127,7 @@ public record PushConsumerOptions(
         Checks.member(member);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
-        subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
+        subscriptions.keySet().forEach(Checks::topic);
         Checks.require(
                 (mode == PushMode.BROADCAST) == (member != null),
                 "a member id is required in broadcast mode and not allowed in other modes");

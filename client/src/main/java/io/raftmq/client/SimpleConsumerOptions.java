@@ -43,7 +43,7 @@ public record SimpleConsumerOptions(
         Checks.startFrom(startFrom);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
-        subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
+        subscriptions.keySet().forEach(Checks::topic);
         Checks.require(revision >= 0, "the revision must not be negative");
     }
 

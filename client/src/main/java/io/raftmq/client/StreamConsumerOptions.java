@@ -52,7 +52,7 @@ public record StreamConsumerOptions(
         Checks.member(member);
         subscriptions = Map.copyOf(subscriptions);
         Checks.require(!subscriptions.isEmpty(), "subscribe to at least one topic");
-        subscriptions.keySet().forEach(topic -> Checks.name(topic, "topic"));
+        subscriptions.keySet().forEach(Checks::topic);
         Checks.require(
                 (mode == StreamMode.BROADCAST) == (member != null),
                 "a member id is required in broadcast mode and not allowed in other modes");

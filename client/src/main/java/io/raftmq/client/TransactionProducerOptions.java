@@ -38,7 +38,7 @@ public record TransactionProducerOptions(
         Checks.notNull(sending, "sending");
         topics = Set.copyOf(topics);
         Checks.require(!topics.isEmpty(), "specify at least one topic");
-        topics.forEach(topic -> Checks.name(topic, "topic"));
+        topics.forEach(Checks::topic);
         Checks.between(timeout, LEAST, MOST_TIMEOUT, "timeout");
         Checks.between(firstCheck, LEAST, timeout, "firstCheck");
         Checks.between(maxCheckInterval, LEAST, MOST_INTERVAL, "maxCheckInterval");

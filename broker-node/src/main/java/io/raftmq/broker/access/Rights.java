@@ -1,8 +1,8 @@
 package io.raftmq.broker.access;
 
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.NameSet;
 import io.raftmq.meta.model.User;
-import java.util.List;
 
 /**
  * What somebody may do, as of one state of the users. Immutable.
@@ -23,9 +23,6 @@ public record Rights(
     /** RocketMQ clients with tracing on send to it, whatever else they do. */
     private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
 
-    /** Followed by a group's name, these are the topics for its retries and dead letters. */
-    private static final List<String> GROUP_TOPIC_PREFIXES = List.of("%RETRY%", "%DEAD%");
-
     static Rights ofNode(String name) {
         return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE);
     }
@@ -44,12 +41,8 @@ public record Rights(
     }
 
     private boolean isOfOwnGroup(String topic) {
-        for (String prefix : GROUP_TOPIC_PREFIXES) {
-            if (topic.startsWith(prefix)) {
-                return groups.contains(topic.substring(prefix.length()));
-            }
-        }
-        return false;
+        String group = SystemTopic.groupOf(topic);
+        return group != null && SystemTopic.holdsCopies(topic) && groups.contains(group);
     }
 
     public boolean mayBe(String group) {

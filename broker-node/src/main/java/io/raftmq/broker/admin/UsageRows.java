@@ -7,6 +7,7 @@ import io.raftmq.broker.stats.GroupKeys;
 import io.raftmq.broker.stats.GroupStats;
 import io.raftmq.broker.stats.SubscriptionStats;
 import io.raftmq.broker.stats.TopicStats;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,6 @@ import java.util.stream.IntStream;
 final class UsageRows {
     private static final int MAX_NAMES = 1_000;
     private static final int MAX_CONSUMERS = 3_000;
-    private static final String RETRY_PREFIX = "%RETRY%";
 
     private final List<TopicRow> topics = new ArrayList<>();
     private final Map<List<String>, ConsumerRow> consumers = new HashMap<>();
@@ -50,7 +50,7 @@ final class UsageRows {
     record ConsumerRow(
             String group, String topic, Backlog backlog, long messagesOut, long bytesOut, long deadLettered) {
         boolean isRetry() {
-            return topic.startsWith(RETRY_PREFIX);
+            return SystemTopic.RETRY.matches(topic);
         }
 
         private ConsumerRow plus(ConsumerRow other) {

@@ -1,7 +1,7 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.cli.support.Migration;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,11 +43,11 @@ final class GroupCheck {
         for (String group : groups) {
             boolean named = job.isWhole() || job.groups().contains(group);
             List<String> topics = offsets.topics(group).stream()
-                    .filter(topic -> existing.contains(topic) && !topic.startsWith(TopicNames.RETRY_PREFIX))
+                    .filter(topic -> existing.contains(topic) && !SystemTopic.RETRY.matches(topic))
                     .filter(topic -> (named || job.topics().contains(topic)) && !ignored.contains(group + "@" + topic))
                     .toList();
             if (!ignored.contains(group) && (named || !topics.isEmpty())) {
-                check(group, topics, existing.contains(TopicNames.RETRY_PREFIX + group));
+                check(group, topics, existing.contains(SystemTopic.RETRY.of(group)));
             }
         }
         PopState pop = new PopState(source, withoutPop.keySet(), offsets);
@@ -58,7 +58,7 @@ final class GroupCheck {
                         "group " + group
                                 + " left unfinished POP messages at the source; move it again when they are due, with --allow-repeats");
             } else if (pop.unknown() != null
-                    && after.of(group, TopicNames.RETRY_PREFIX + group).isEmpty()) {
+                    && after.of(group, SystemTopic.RETRY.of(group)).isEmpty()) {
                 problems.add("it is unknown whether group " + group + " left unfinished POP messages: " + pop.unknown()
                         + " (if its consumers only pull, add --ignore-group " + group + ")");
             }
@@ -89,7 +89,7 @@ final class GroupCheck {
             }
             shared |= !move.classic();
         }
-        String retries = TopicNames.RETRY_PREFIX + group;
+        String retries = SystemTopic.RETRY.of(group);
         if (shared
                 && hasRetryTopic
                 && offsets.backlog(source, group, retries, source.route(retries).queues()) > 0) {

@@ -7,6 +7,7 @@ import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
@@ -109,8 +110,8 @@ final class GroupMove {
                     "topic " + missing.get(0)
                             + " is mirrored, but the source does not list it now. Start its brokers, or name the group's topics with --topic");
         }
-        topics.removeIf(topic -> topic.startsWith(TopicNames.RETRY_PREFIX)
-                || offsets.of(group, topic).isEmpty());
+        topics.removeIf(topic ->
+                SystemTopic.RETRY.matches(topic) || offsets.of(group, topic).isEmpty());
         if (topics.isEmpty()) {
             throw new MigrationException(
                     "it has no offsets at the source. A broadcast or unused group needs only the new address");
@@ -124,7 +125,7 @@ final class GroupMove {
                 .describeGroup(group)
                 .filter(known -> !known.subscriptions().isEmpty())
                 .orElse(null);
-        boolean pulled = !offsets.of(group, TopicNames.RETRY_PREFIX + group).isEmpty();
+        boolean pulled = !offsets.of(group, SystemTopic.RETRY.of(group)).isEmpty();
         boolean popped = pop.hasPopped(group, offsets);
         boolean classic;
         if (clients != null || popMode) {
@@ -194,7 +195,7 @@ final class GroupMove {
 
     private List<Layout> layouts(Set<String> topics, boolean classic, SourceOffsets offsets) {
         SortedSet<String> all = new TreeSet<>(topics);
-        String retries = TopicNames.RETRY_PREFIX + group;
+        String retries = SystemTopic.RETRY.of(group);
         if (source.topics().contains(retries)) {
             if (classic) {
                 all.add(retries);
@@ -212,7 +213,7 @@ final class GroupMove {
                 throw new MigrationException("queue " + layout.unassigned().get(0) + " of topic " + topic
                         + " is not mirrored yet. Mirror it, or name the group's current topics with --topic");
             }
-            if (!classic && topic.startsWith(TopicNames.DLQ_PREFIX)) {
+            if (!classic && SystemTopic.DLQ.matches(topic)) {
                 job.warn()
                         .accept("to receive the copies of " + topic + ", gRPC consumers must also subscribe to "
                                 + TopicNames.toNative(topic) + ", unless its group is classic");
@@ -236,7 +237,7 @@ final class GroupMove {
                     + link.position().next() + ", behind the group's " + wanted + "; let it catch up and try again");
         }
         Move move = Move.translate(link, wanted, Math.max(start, wanted));
-        if (fromOldest && !link.topic().startsWith(TopicNames.RETRY_PREFIX)) {
+        if (fromOldest && !SystemTopic.RETRY.matches(link.topic())) {
             long oldest = link.partition().bounds().getLogStartOffset();
             return new Move(link, wanted, oldest, move.repeats() + move.offset() - oldest);
         }

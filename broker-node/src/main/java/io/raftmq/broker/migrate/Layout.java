@@ -5,6 +5,7 @@ import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,7 +100,8 @@ record Layout(String topic, List<Link> links, List<SourceQueue> unassigned, Map<
 
     private TopicDescription ensure(Target target, int partitions) {
         String name = TopicNames.toNative(topic);
-        int limit = TopicNames.groupOf(name) != null ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES : Topics.MAX_MESSAGE_BYTES;
+        int limit =
+                SystemTopic.groupOf(name) != null ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES : Topics.MAX_MESSAGE_BYTES;
         TopicDescription here = target.admin().describeTopic(name).orElse(null);
         if (here == null) {
             return target.admin()

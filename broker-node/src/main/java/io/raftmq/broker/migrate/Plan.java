@@ -1,11 +1,11 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,8 +105,8 @@ final class Plan {
                 String state = here.contains(group) ? "exists" : "new";
                 boolean moved = here.contains(group)
                         && offsets.topics(group).stream()
-                                .anyMatch(topic -> !topic.startsWith(TopicNames.RETRY_PREFIX)
-                                        && journal.find(group, topic) != null);
+                                .anyMatch(topic ->
+                                        !SystemTopic.RETRY.matches(topic) && journal.find(group, topic) != null);
                 table.row(group, consumers, settings.retries(), state, moved ? "yes" : "no");
                 rows.add(Json.map(
                         "group",

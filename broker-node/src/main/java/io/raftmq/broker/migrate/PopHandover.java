@@ -7,6 +7,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ final class PopHandover {
         if (retries.isEmpty()) {
             return;
         }
-        String topic = TopicNames.RETRY_PREFIX + group;
+        String topic = SystemTopic.RETRY.of(group);
         TargetPartition partition = target.firstPartition(
                 topic, TopicSettings.defaults().withMaxMessageBytes(TopicConfig.LARGEST_MAX_MESSAGE_BYTES));
         target.registerGroup(group, List.of(topic));

@@ -1,8 +1,8 @@
 package io.raftmq.broker.migrate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -56,7 +56,7 @@ final class PopState {
 
     /** The application's topic if {@code topic} is one of the group's POP retry topics, and otherwise {@code topic} itself. */
     static String baseTopic(String group, String topic) {
-        String prefix = TopicNames.RETRY_PREFIX + group;
+        String prefix = SystemTopic.RETRY.of(group);
         return topic.startsWith(prefix + "_") || topic.startsWith(prefix + "+")
                 ? topic.substring(prefix.length() + 1)
                 : topic;

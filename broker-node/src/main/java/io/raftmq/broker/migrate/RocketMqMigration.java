@@ -2,6 +2,7 @@ package io.raftmq.broker.migrate;
 
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.cli.support.Migration;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,14 +48,14 @@ public final class RocketMqMigration implements Migration {
             }
         }
         for (String group : job.groups()) {
-            if (topics.stream().noneMatch(topic -> group.equals(TopicNames.groupOf(topic)))
+            if (topics.stream().noneMatch(topic -> group.equals(SystemTopic.groupOf(topic)))
                     && !source.groups().containsKey(group)) {
                 throw new MigrationException("RocketMQ has no group " + group + ", or uses it internally");
             }
         }
         if (!job.isWhole()) {
             topics.removeIf(topic -> {
-                String group = TopicNames.groupOf(topic);
+                String group = SystemTopic.groupOf(topic);
                 return !job.topics().contains(topic)
                         && (group == null || !job.groups().contains(group));
             });
@@ -68,14 +69,14 @@ public final class RocketMqMigration implements Migration {
     private static Set<String> popRetryTopics(Source source, Set<String> topics) {
         Set<String> found = new HashSet<>();
         for (String topic : topics) {
-            for (int i = 0; topic.startsWith(TopicNames.RETRY_PREFIX) && i < topic.length(); i++) {
+            for (int i = 0; SystemTopic.RETRY.matches(topic) && i < topic.length(); i++) {
                 if (topic.charAt(i) == '+' || (topic.charAt(i) == '_' && topics.contains(topic.substring(i + 1)))) {
                     found.add(topic);
                 }
             }
         }
         if (!found.isEmpty()) {
-            source.knownGroups().forEach(group -> found.remove(TopicNames.RETRY_PREFIX + group));
+            source.knownGroups().forEach(group -> found.remove(SystemTopic.RETRY.of(group)));
         }
         return found;
     }
@@ -111,7 +112,7 @@ public final class RocketMqMigration implements Migration {
         SortedSet<String> topics = selected(job, source);
         for (String group : source.groups().keySet()) {
             if (job.groups().contains(group) || job.topics().stream().anyMatch(offsets.topics(group)::contains)) {
-                topics.add(TopicNames.RETRY_PREFIX + group);
+                topics.add(SystemTopic.RETRY.of(group));
             }
         }
         return topics;

@@ -3,7 +3,6 @@ package io.raftmq.broker.migrate;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -11,6 +10,7 @@ import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Migration;
+import io.raftmq.client.wire.SystemTopic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -106,7 +106,7 @@ final class Source implements AutoCloseable {
         topics.removeIf(name -> reserved.contains(name)
                 || SYSTEM_TOPIC.matcher(name).matches()
                 || SYSTEM_GROUP
-                        .matcher(String.valueOf(TopicNames.groupOf(name)))
+                        .matcher(String.valueOf(SystemTopic.groupOf(name)))
                         .matches());
         return topics;
     }

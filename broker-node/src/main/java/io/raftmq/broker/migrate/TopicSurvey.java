@@ -1,7 +1,7 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,7 +61,7 @@ record TopicSurvey(
                 messages,
                 toCopy,
                 bytes,
-                TopicNames.groupOf(topic) != null ? null : keyChange(route, assignment, partitions, messageGroups));
+                SystemTopic.groupOf(topic) != null ? null : keyChange(route, assignment, partitions, messageGroups));
     }
 
     /** RocketMQ does not know a queue's size, and compresses bodies differently. */
@@ -129,7 +129,7 @@ record TopicSurvey(
         if (layout.links().isEmpty()
                 && created > 0
                 && created < partitions
-                && TopicNames.groupOf(layout.topic()) == null) {
+                && SystemTopic.groupOf(layout.topic()) == null) {
             warnings.add(
                     topic + " was created here with " + Counts.of(created, "partition") + " and needs " + partitions
                             + ". Message groups, dedupe keys and claims never use added partitions, so delete it and create it with "

@@ -4,6 +4,7 @@ import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Authorizer(
         Rights rights, MetadataImage image, @Nullable Session session) {
-    private static final String DEAD_LETTERS = "%DLQ%";
 
     void toSendTo(long topicUid) {
         if (session != null && session.isKnownToSendTo(topicUid)) {
@@ -49,9 +49,8 @@ record Authorizer(
 
     /** @param topic a name, or that of a group's dead letters, which belong to the group */
     void toReceiveFrom(String topic) {
-        if (topic.startsWith(DEAD_LETTERS)) {
-            int end = topic.indexOf('/');
-            toBe(topic.substring(DEAD_LETTERS.length(), end < 0 ? topic.length() : end));
+        if (SystemTopic.DLQ.matches(topic)) {
+            toBe(SystemTopic.DLQ.group(topic));
         } else if (!rights.mayReceiveFrom(topic)) {
             throw refusal("receive from topic " + topic, "--receive " + topic);
         }

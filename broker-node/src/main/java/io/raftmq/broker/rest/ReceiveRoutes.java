@@ -7,6 +7,7 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.cli.CliModels;
 import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 final class ReceiveRoutes {
 
     private static final int MAX_MESSAGES = 1_000;
-    private static final String DEAD_LETTERS = "%DLQ%";
     private static final Duration MAX_LEASE = Duration.ofHours(12);
     private static final List<Field> RECEIPT = List.of(Field.of("!receipt", "The receipt that came with the message"));
     private static final List<Field> LEASE =
@@ -122,10 +122,10 @@ final class ReceiveRoutes {
 
     /** A receive sets the group's subscriptions, so a misspelled name must not get that far. */
     private static void requireKnown(Input in, String name) {
-        if (!name.startsWith(DEAD_LETTERS)) {
+        if (!SystemTopic.DLQ.matches(name)) {
             TopicRoutes.existing(in, name);
         } else {
-            String owner = name.substring(DEAD_LETTERS.length());
+            String owner = SystemTopic.DLQ.group(name);
             if (in.admin().describeGroup(owner).isEmpty()) {
                 throw Output.unknown(FailureCode.UNKNOWN_GROUP, "consumer group " + owner);
             }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
@@ -43,8 +44,7 @@ public final class Subscribers {
         if (owner == null) {
             return subscribed.contains(topic);
         }
-        String queue = "%DLQ%" + owner;
-        return subscribed.contains(queue + '/' + topic)
-                || (subscribed.contains(queue) && subscribes(image, owner, topic));
+        return subscribed.contains(SystemTopic.DLQ.of(owner, topic))
+                || (subscribed.contains(SystemTopic.DLQ.of(owner)) && subscribes(image, owner, topic));
     }
 }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.stats;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.client.wire.SystemTopic;
 
 /** Translates the name that a group has in a partition into the group and topic that users know. */
 public final class GroupKeys {
@@ -13,6 +14,6 @@ public final class GroupKeys {
     /** The topic itself; for a reader of dead letters, the name under which it subscribes to those of this topic. */
     public static String topic(String nameInPartition, String topic) {
         String owner = DeadLetterNames.queueOf(nameInPartition);
-        return owner == null ? topic : "%DLQ%" + owner + '/' + topic;
+        return owner == null ? topic : SystemTopic.DLQ.of(owner, topic);
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.broker.stats;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.runtime.Subscribers;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
@@ -65,7 +66,7 @@ final class SnapshotBuilder {
         boolean complete = topics.values().stream().allMatch(TopicStats::isComplete);
         SortedMap<String, GroupStats> groups = new TreeMap<>();
         byGroup.forEach((name, subscriptions) ->
-                groups.put(name, group(name, subscriptions, topics.get("%DEAD%" + name), complete)));
+                groups.put(name, group(name, subscriptions, topics.get(SystemTopic.DEAD.of(name)), complete)));
         List<NodeStats> nodes = image.nodes().values().stream()
                 .map(node -> node(node, reports.get(node.id()), failures))
                 .toList();
@@ -88,7 +89,8 @@ final class SnapshotBuilder {
         Optional<ConsumerGroup> registration = image.group(name);
         // Only the partitions know which topics pull consumers and readers of dead letters consume.
         boolean topicsKnown = registration
-                .filter(group -> group.subscriptions().keySet().stream().noneMatch(topic -> topic.startsWith("%DLQ%")))
+                .filter(group ->
+                        group.subscriptions().keySet().stream().noneMatch(topic -> SystemTopic.DLQ.matches(topic)))
                 .isPresent();
         topics.sort(Comparator.comparing(SubscriptionStats::topic));
         Backlog dead = Backlog.ofDeadLetters(deadLetters == null ? 0 : deadLetters.messages());
@@ -148,7 +150,8 @@ final class SnapshotBuilder {
                 backlog = backlog.plus(partition.fromEarliest(nowMs).backlog());
             }
         }
-        if (topic.name().equals("%RETRY%" + name)) { // RocketMQ's classic groups retry through delayed messages
+        if (topic.name()
+                .equals(SystemTopic.RETRY.of(name))) { // RocketMQ's classic groups retry through delayed messages
             long timers = partitions.stream()
                     .mapToLong(each -> each.report().getPendingTimers())
                     .sum();

@@ -10,6 +10,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.consumer.OffsetCalls;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Consumer groups: looked at, changed and deleted, and how far they are. Thread-safe. */
 final class GroupCalls {
-    private static final String DEAD_LETTERS = "%DLQ%";
 
     private final MetadataCalls metadata;
     private final TopicCalls topics;
@@ -89,7 +89,7 @@ final class GroupCalls {
 
     List<GroupDescription.Progress> progress(String group, String topic) {
         List<TopicPartition> partitions =
-                topic.startsWith(DEAD_LETTERS) ? deadLetterPartitions(topic) : topics.partitions(topic);
+                SystemTopic.DLQ.matches(topic) ? deadLetterPartitions(topic) : topics.partitions(topic);
         List<CompletableFuture<FetchOffsetResponse>> answers = partitions.stream()
                 .map(partition -> offsets.committed(group, partition))
                 .toList();
@@ -102,7 +102,7 @@ final class GroupCalls {
 
     /** A dead letter queue lies in all partitions of all topics that its group subscribes to. */
     private List<TopicPartition> deadLetterPartitions(String queue) {
-        return topicsOf(queue.substring(DEAD_LETTERS.length())).stream()
+        return topicsOf(SystemTopic.DLQ.group(queue)).stream()
                 .flatMap(topic -> topics.partitionsIfAny(topic).stream()
                         .map(partition -> new TopicPartition(queue + '/' + topic, partition.partition())))
                 .toList();
@@ -115,7 +115,7 @@ final class GroupCalls {
                 .subscriptions()
                 .keySet()
                 .stream()
-                .filter(topic -> !topic.startsWith(DEAD_LETTERS))
+                .filter(topic -> !SystemTopic.DLQ.matches(topic))
                 .sorted()
                 .toList();
     }

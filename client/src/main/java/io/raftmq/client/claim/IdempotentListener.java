@@ -10,6 +10,7 @@ import io.raftmq.client.MessageListener;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -92,7 +93,7 @@ final class IdempotentListener implements MessageListener {
     /** The topic whose partitions hold the claim. That of a dead letter is {@code %DLQ%GROUP/TOPIC}, which has no partitions of its own. */
     private static String holderOf(MessageView message) {
         String topic = message.topic();
-        return topic.startsWith("%DLQ%") ? topic.substring(topic.indexOf('/') + 1) : topic;
+        return SystemTopic.topicOf(topic);
     }
 
     /** A claim's key has 1 to 1,024 bytes, but senders choose what they like. */

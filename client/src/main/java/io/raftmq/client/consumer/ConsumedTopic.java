@@ -1,5 +1,7 @@
 package io.raftmq.client.consumer;
 
+import io.raftmq.client.wire.SystemTopic;
+
 /**
  * What a subscription's topic stands for: a topic, or, under {@code %DLQ%GROUP/TOPIC}, the dead letters of a group in one.
  *
@@ -7,10 +9,6 @@ package io.raftmq.client.consumer;
  * @param deadLettersOf the group, or empty
  */
 record ConsumedTopic(String topic, String deadLettersOf) {
-    /** Before a group's name: its dead letters, in all topics that it subscribes to. */
-    static final String DEAD_LETTERS = "%DLQ%";
-
-    private static final char BETWEEN = '/';
 
     /** Whether it stands for dead letters. */
     boolean isDeadLetters() {
@@ -18,14 +16,13 @@ record ConsumedTopic(String topic, String deadLettersOf) {
     }
 
     static ConsumedTopic of(String name) {
-        int between = name.indexOf(BETWEEN);
-        return name.startsWith(DEAD_LETTERS) && between > 0
-                ? new ConsumedTopic(name.substring(between + 1), name.substring(DEAD_LETTERS.length(), between))
+        return SystemTopic.isNarrowed(name)
+                ? new ConsumedTopic(SystemTopic.topicOf(name), SystemTopic.DLQ.group(name))
                 : new ConsumedTopic(name, "");
     }
 
     /** The name under which the dead letters of a group in one topic are known to this client. */
     static String deadLetters(String subscribed, String topic) {
-        return subscribed + BETWEEN + topic;
+        return SystemTopic.DLQ.of(SystemTopic.DLQ.group(subscribed), topic);
     }
 }

@@ -8,6 +8,7 @@ import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.Routes;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.Subscription;
@@ -146,7 +147,7 @@ final class ConsumedTopics {
         if (!isQueue(name)) {
             return CompletableFuture.completedFuture(List.of(name));
         }
-        return topicsOf(name.substring(ConsumedTopic.DEAD_LETTERS.length()))
+        return topicsOf(SystemTopic.DLQ.group(name))
                 .thenApply(topics -> topics.stream()
                         .filter(topic -> !isQueue(topic))
                         .map(topic -> ConsumedTopic.deadLetters(name, topic))
@@ -163,6 +164,6 @@ final class ConsumedTopics {
     }
 
     private static boolean isQueue(String name) {
-        return name.startsWith(ConsumedTopic.DEAD_LETTERS);
+        return SystemTopic.DLQ.matches(name);
     }
 }

@@ -14,6 +14,7 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.routing.RouteSearch;
 import io.raftmq.client.routing.TopicRoute;
 import io.raftmq.client.wire.ErrorCode.Retry;
+import io.raftmq.client.wire.SystemTopic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -101,8 +102,8 @@ public final class FetchingPullConsumer implements PullConsumer {
 
     /** The topics that a name stands for: a dead letter queue is in every topic of its group. */
     private List<String> behind(String topic) {
-        boolean isQueue = topic.startsWith(ConsumedTopic.DEAD_LETTERS)
-                && !ConsumedTopic.of(topic).isDeadLetters();
+        boolean isQueue =
+                SystemTopic.DLQ.matches(topic) && !ConsumedTopic.of(topic).isDeadLetters();
         if (!isQueue) {
             return List.of(topic);
         }

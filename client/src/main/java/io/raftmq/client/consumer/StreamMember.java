@@ -10,6 +10,7 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.ErrorCode.Retry;
+import io.raftmq.client.wire.SystemTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +86,7 @@ final class StreamMember {
         if (!joined) {
             // Dead letter queues are read under leases or by pull consumers, so here they are unknown topics.
             for (String topic : options.subscriptions().keySet()) {
-                if (topic.startsWith(ConsumedTopic.DEAD_LETTERS)) {
+                if (SystemTopic.DLQ.matches(topic)) {
                     throw RequestException.result(
                                     ErrorCode.UNKNOWN_TOPIC.id(),
                                     topic + " is a dead letter queue: read it with a shared group or a pull consumer")

@@ -1,6 +1,7 @@
 package io.raftmq.meta.model;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,6 @@ public record Topic(
 
     /** Whether this is a classic group's retry or dead-letter topic. */
     public boolean holdsFailedMessages() {
-        return name.startsWith("%RETRY%") || name.startsWith("%DEAD%");
+        return SystemTopic.holdsCopies(name);
     }
 }

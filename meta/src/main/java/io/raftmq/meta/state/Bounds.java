@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
@@ -35,7 +36,7 @@ final class Bounds {
     static final int MAX_PEERS = 100;
     static final int MAX_DAMAGED = 1_000;
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]{1,127}");
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]+");
     /** No "%", which begins the names that the cluster itself uses, and nothing that means something in a login. */
     private static final Pattern USER = Pattern.compile("[a-zA-Z0-9_.@-]{1,127}");
 
@@ -56,7 +57,8 @@ final class Bounds {
     }
 
     private static String name(String what, String name) {
-        if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
+        int most = what.equals("group") ? SystemTopic.MAX_NAME_CHARS : SystemTopic.maxChars(name);
+        if (name.length() > most || !NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
                     what + " name " + quoted(name)

@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.CopyGroupRequest;
 import io.raftmq.client.wire.proto.CopyGroupResponse;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -36,7 +37,7 @@ final class GroupCopyRules {
         }
         SortedMap<String, String> subscriptions = new TreeMap<>(source.subscriptions());
         if (source.classic()) {
-            subscriptions.remove("%RETRY%" + source.name()); // the copy has a retry topic of its own
+            subscriptions.remove(SystemTopic.RETRY.of(source.name())); // the copy has a retry topic of its own
         }
         SortedMap<String, TopicSeen> seen = new TreeMap<>(source.seen());
         seen.keySet().retainAll(subscriptions.keySet());

@@ -2,6 +2,7 @@ package io.raftmq.meta.state;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -33,15 +34,13 @@ final class TopicRules {
     private static final int RETRY_MS = 500;
 
     private static final int CREATION_BYTES = 16;
-    /** Before a group's name: its dead letter queue, to subscribe to like a topic. */
-    private static final String DEAD_LETTERS = "%DLQ%";
 
     Decision create(CreateTopicRequest request, MetadataImage image, NodeReports reports) {
         String name = Bounds.name("topic", request.getName(), image);
-        if (name.startsWith(DEAD_LETTERS)) {
+        if (SystemTopic.DLQ.matches(name)) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    "topic name " + name + ": names that begin with " + DEAD_LETTERS
+                    "topic name " + name + ": names that begin with " + SystemTopic.DLQ.of("")
                             + " are reserved for dead letter queues");
         }
         ByteString creation = request.getCreation();

@@ -33,6 +33,7 @@ import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -59,7 +60,7 @@ public final class DeadLetterPages {
     /** A classic RocketMQ group's dead letters are the messages of a topic. */
     static String link(GroupStats group) {
         return group.registration().filter(found -> found.classic()).isPresent()
-                ? Links.with("/messages", "topic", "%DEAD%" + group.name())
+                ? Links.with("/messages", "topic", SystemTopic.DEAD.of(group.name()))
                 : Links.deadLetters(group.name());
     }
 

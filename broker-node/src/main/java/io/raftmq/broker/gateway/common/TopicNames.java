@@ -1,7 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.raftmq.client.wire.SystemTopic;
 
 /** The topics that RocketMQ gives a special meaning, and their names in RaftMQ. */
 public final class TopicNames {
@@ -9,35 +8,23 @@ public final class TopicNames {
     public static final String AUTO_CREATE = "TBW102";
 
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
-    public static final String RETRY_PREFIX = "%RETRY%";
-    public static final String DLQ_PREFIX = "%DLQ%";
-    /** Holds what clients call {@code %DLQ%GROUP}; that name belongs to a native group's dead-letter queue. */
-    public static final String DEAD_PREFIX = "%DEAD%";
 
     private TopicNames() {}
 
     public static String toNative(String clientName) {
-        return clientName.startsWith(DLQ_PREFIX) ? DEAD_PREFIX + clientName.substring(DLQ_PREFIX.length()) : clientName;
+        return SystemTopic.DLQ.matches(clientName) && !SystemTopic.isNarrowed(clientName)
+                ? SystemTopic.DEAD.of(SystemTopic.DLQ.group(clientName))
+                : clientName;
     }
 
     public static String toClient(String nativeName) {
-        return nativeName.startsWith(DEAD_PREFIX)
-                ? DLQ_PREFIX + nativeName.substring(DEAD_PREFIX.length())
+        return SystemTopic.DEAD.matches(nativeName)
+                ? SystemTopic.DLQ.of(SystemTopic.DEAD.group(nativeName))
                 : nativeName;
-    }
-
-    /** The group whose retry or dead-letter topic this is, by either name; null for any other topic. */
-    public static @Nullable String groupOf(String topic) {
-        for (String prefix : List.of(RETRY_PREFIX, DLQ_PREFIX, DEAD_PREFIX)) {
-            if (topic.startsWith(prefix)) {
-                return topic.substring(prefix.length());
-            }
-        }
-        return null;
     }
 
     /** Whether the topic has a route of one queue, and looks empty, until its first message creates it. */
     public static boolean isImplicit(String clientName) {
-        return clientName.startsWith(RETRY_PREFIX) || clientName.equals(TRACE);
+        return SystemTopic.RETRY.matches(clientName) || clientName.equals(TRACE);
     }
 }

@@ -18,6 +18,7 @@ import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.result.RetryCounts;
 import io.raftmq.broker.partition.state.DeadLetterIndex;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,8 +135,8 @@ public final class DeadLetterDecider {
         if (resend && group.cursor() == ConsumerGroup.NOT_STARTED) {
             return new Decision.Refused<>(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + name + " reads by offset, so single messages cannot be resent to it; consume %DLQ%"
-                            + name
+                    "group " + name + " reads by offset, so single messages cannot be resent to it; consume "
+                            + SystemTopic.DLQ.of(name)
                             + " with a shared group, or reset the group to the message's offset. The dead letters are kept",
                     0);
         }

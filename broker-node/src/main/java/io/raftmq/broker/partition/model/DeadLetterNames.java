@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model;
 
+import io.raftmq.client.wire.SystemTopic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,14 +9,13 @@ import org.jspecify.annotations.Nullable;
  * a name, since names have no slash.
  */
 public final class DeadLetterNames {
-    private static final String PREFIX = "%DLQ%";
     private static final char BETWEEN = '/';
 
     private DeadLetterNames() {}
 
     /** The name of group {@code reader} as a reader of the dead letters of {@code queue}; of itself if that is empty. */
     public static String of(String queue, String reader) {
-        return queue.isEmpty() ? reader : PREFIX + queue + BETWEEN + reader;
+        return queue.isEmpty() ? reader : SystemTopic.DLQ.of(queue, reader);
     }
 
     /** Whether it has the form of a reader's name; no request may name such a group itself. */
@@ -25,8 +25,7 @@ public final class DeadLetterNames {
 
     /** The group whose dead letters it reads, or null if it reads the partition's own queue. */
     public static @Nullable String queueOf(String name) {
-        int between = name.indexOf(BETWEEN);
-        return between < PREFIX.length() ? null : name.substring(PREFIX.length(), between);
+        return SystemTopic.isNarrowed(name) ? SystemTopic.DLQ.group(name) : null;
     }
 
     /** The group that reads, under the name it is registered with. */

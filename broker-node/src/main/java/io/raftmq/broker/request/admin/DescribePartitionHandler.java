@@ -7,6 +7,7 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Subscribers;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.GroupUsage;
@@ -19,7 +20,6 @@ import java.util.function.Predicate;
 
 /** DESCRIBE_PARTITION: a partition's offsets and size, and the lag and dead letters of its groups. */
 final class DescribePartitionHandler implements ApiHandler {
-    private static final String RETRY_PREFIX = "%RETRY%";
 
     private final PartitionLookup partitions;
 
@@ -62,9 +62,9 @@ final class DescribePartitionHandler implements ApiHandler {
                 lags.putIfAbsent(group.name(), machine.endOffset() - machine.logStartOffset());
             }
         }
-        if (topic.startsWith(RETRY_PREFIX)) { // RocketMQ's classic groups retry through delayed messages
+        if (SystemTopic.RETRY.matches(topic)) { // RocketMQ's classic groups retry through delayed messages
             lags.computeIfPresent(
-                    topic.substring(RETRY_PREFIX.length()),
+                    SystemTopic.RETRY.group(topic),
                     (group, lag) -> lag + machine.waiting().pendingTimers());
         }
         return lags;

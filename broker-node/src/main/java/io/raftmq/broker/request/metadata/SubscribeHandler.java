@@ -6,6 +6,7 @@ import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCompiler;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 
@@ -22,7 +23,7 @@ final class SubscribeHandler implements ApiHandler {
         for (Subscription subscription : call.header(SubscribeRequest.parser()).getSubscriptionsList()) {
             try {
                 if (FilterCompiler.compile(subscription.getFilter()) != Filter.ALL
-                        && subscription.getTopic().startsWith("%DLQ%")) {
+                        && SystemTopic.DLQ.matches(subscription.getTopic())) {
                     call.fail(
                             ErrorCode.BAD_FILTER,
                             subscription.getTopic()

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.BackupTopic;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -7,14 +8,14 @@ import java.util.stream.Stream;
 
 /** The topics into which the broker copies a classic group's failed messages, before the group commits past the originals. */
 final class GroupTopics {
-    private static final List<String> PREFIXES = List.of("%RETRY%", "%DEAD%");
+    private static final List<SystemTopic> KINDS = List.of(SystemTopic.RETRY, SystemTopic.DEAD);
 
     private GroupTopics() {}
 
     /** 0 for an ordinary topic, 1 for a retry topic, 2 for a dead letter topic: the order in which a message passes them. */
     static int rank(BackupTopic topic) {
-        return IntStream.range(0, PREFIXES.size())
-                        .filter(i -> topic.getName().startsWith(PREFIXES.get(i)))
+        return IntStream.range(0, KINDS.size())
+                        .filter(i -> KINDS.get(i).matches(topic.getName()))
                         .findFirst()
                         .orElse(-1)
                 + 1;
@@ -25,6 +26,6 @@ final class GroupTopics {
     }
 
     static Stream<String> of(String group) {
-        return PREFIXES.stream().map(prefix -> prefix + group);
+        return KINDS.stream().map(kind -> kind.of(group));
     }
 }

@@ -5,21 +5,22 @@ import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.client.wire.FilterSyntax;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /** Checks the names and filters in a request. Namespaces are ignored, as in RocketMQ. */
 public final class Names {
-    private static final int MAX_CHARS = 127;
+    private static final int MAX_CHARS = SystemTopic.MAX_NAME_CHARS;
 
     private Names() {}
 
     public static String topic(Resource topic) {
-        return checked(topic.getName(), "topic", Code.ILLEGAL_TOPIC);
+        return checked(topic.getName(), SystemTopic.maxChars(topic.getName()), "topic", Code.ILLEGAL_TOPIC);
     }
 
     public static String group(Resource group) {
-        return checked(group.getName(), "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
+        return checked(group.getName(), MAX_CHARS, "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
     }
 
     /** A checked name for a response, without whatever else the client put into it. */
@@ -33,8 +34,8 @@ public final class Names {
                 .build();
     }
 
-    private static String checked(String name, String what, Code code) {
-        boolean valid = !name.isEmpty() && name.length() <= MAX_CHARS;
+    private static String checked(String name, int maxChars, String what, Code code) {
+        boolean valid = !name.isEmpty() && name.length() <= maxChars;
         for (int i = 0; valid && i < name.length(); i++) {
             char c = name.charAt(i);
             valid = (c < 128 && Character.isLetterOrDigit(c)) || "_-.%|".indexOf(c) >= 0;

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -25,10 +26,10 @@ public final class Topics {
 
     /** The group whose dead letters a name stands for; empty for any other name, and for a classic group, which has a real topic. */
     public static String deadLettersOf(MetadataImage image, String name) {
-        if (!name.startsWith(TopicNames.DLQ_PREFIX)) {
+        if (!SystemTopic.DLQ.matches(name)) {
             return "";
         }
-        String group = name.substring(TopicNames.DLQ_PREFIX.length());
+        String group = SystemTopic.DLQ.group(name);
         return image.group(group).filter(ConsumerGroup::classic).isPresent() ? "" : group;
     }
 
@@ -100,7 +101,7 @@ public final class Topics {
     }
 
     private static CompletableFuture<Boolean> requireSend(Client client, String name) {
-        if (name.startsWith(TopicNames.DLQ_PREFIX)) {
+        if (SystemTopic.DLQ.matches(name)) {
             throw new StatusException(Code.ILLEGAL_TOPIC, name + " holds dead letters, and nothing can be sent to it");
         }
         return client.require(Rights::maySendTo, name, "send to topic", "--send");

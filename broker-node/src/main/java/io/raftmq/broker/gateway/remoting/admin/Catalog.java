@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.remoting.admin;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.SortedMap;
@@ -30,7 +31,7 @@ final class Catalog {
     /** Queue counts by topic. Every group has a retry topic, because mqadmin finds groups by them. */
     SortedMap<String, Integer> topics(Exchange exchange) {
         SortedMap<String, Integer> topics = new TreeMap<>();
-        groups(exchange).forEach(group -> topics.put(TopicNames.RETRY_PREFIX + group, 1));
+        groups(exchange).forEach(group -> topics.put(SystemTopic.RETRY.of(group), 1));
         for (Topic topic : exchange.image().topics().values()) {
             if (exchange.maySee(topic.name())) {
                 topics.put(TopicNames.toClient(topic.name()), topic.partitions());

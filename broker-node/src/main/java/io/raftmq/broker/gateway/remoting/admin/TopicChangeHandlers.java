@@ -12,6 +12,7 @@ import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -70,7 +71,7 @@ final class TopicChangeHandlers {
         Command request = exchange.request();
         String name = request.text("topic");
         int queues = request.integer("writeQueueNums");
-        boolean ofGroup = TopicNames.groupOf(name) != null;
+        boolean ofGroup = SystemTopic.groupOf(name) != null;
         if (queues < 1 || request.integer("readQueueNums") != queues) {
             throw invalid(name, "needs equal, positive numbers of read and write queues");
         }

@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -8,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
@@ -106,7 +106,7 @@ final class CommitHandlers {
             return false;
         }
         Member member = member(exchange, group);
-        if (member != null && topic.name().startsWith(TopicNames.RETRY_PREFIX)) {
+        if (member != null && SystemTopic.RETRY.matches(topic.name())) {
             return true;
         }
         if (member != null && member.consumer().getConsumeFrom().equals("CONSUME_FROM_TIMESTAMP")) {

@@ -1,10 +1,10 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.regex.Pattern;
 
 /** What every request of a consumer group checks first. */
@@ -34,8 +34,8 @@ final class GroupAccess {
 
     /** Clients that leave the assignment to the broker subscribe to these in case it chooses POP. They never exist here. */
     static boolean isPopRetryTopic(String group, String topic) {
-        return topic.startsWith(TopicNames.RETRY_PREFIX + group + "_")
-                || topic.startsWith(TopicNames.RETRY_PREFIX + group + "+");
+        return topic.startsWith(SystemTopic.RETRY.of(group) + "_")
+                || topic.startsWith(SystemTopic.RETRY.of(group) + "+");
     }
 
     static boolean isPush(Member member) {

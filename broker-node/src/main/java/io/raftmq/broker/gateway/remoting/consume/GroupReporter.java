@@ -10,6 +10,7 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
@@ -43,7 +44,7 @@ final class GroupReporter {
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_MEMBERS = 10_000;
     private static final int MAX_TOPICS = 1_000;
-    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_%|-]{1,127}");
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_.%|-]+");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\p{Graph} ]");
 
     private final GatewayContext context;
@@ -173,6 +174,7 @@ final class GroupReporter {
                     String topic = TopicNames.toNative(subscription.getTopic());
                     if (filters.size() < MAX_TOPICS
                             && !filters.containsKey(topic)
+                            && topic.length() <= SystemTopic.maxChars(topic)
                             && TOPIC.matcher(topic).matches()) {
                         Selector.ifValid(subscription)
                                 .ifPresent(selector -> filters.put(topic, selector.nativeFilter()));

@@ -2,11 +2,11 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,7 +179,7 @@ final class Subscriptions {
         Map<String, Map<Selector, List<String>>> byTopic = new HashMap<>();
         for (Member member : members.size() > 1 ? members : List.<Member>of()) {
             for (GatewaySubscription subscription : member.consumer().getSubscriptionsList()) {
-                if (subscription.getTopic().startsWith(TopicNames.RETRY_PREFIX)) {
+                if (SystemTopic.RETRY.matches(subscription.getTopic())) {
                     continue; // clients add these themselves
                 }
                 Selector.ifValid(subscription)

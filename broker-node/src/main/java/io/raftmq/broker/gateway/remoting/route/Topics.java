@@ -9,6 +9,7 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.MetadataRequest;
@@ -63,7 +64,7 @@ public final class Topics {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        boolean ofGroup = TopicNames.groupOf(name) != null;
+        boolean ofGroup = SystemTopic.groupOf(name) != null;
         boolean implicit = ofGroup || TopicNames.isImplicit(name);
         if (!implicit && (!exchange.image().settings().autoCreateTopics() || name.equals(TopicNames.AUTO_CREATE))) {
             return require(exchange, clientName);

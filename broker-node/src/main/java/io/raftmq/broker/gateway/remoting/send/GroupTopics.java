@@ -1,10 +1,10 @@
 package io.raftmq.broker.gateway.remoting.send;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.Topic;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class GroupTopics {
      */
     static boolean isExhausted(SendHeader header) {
         int times = header.reconsumeTimes();
-        return header.topic().startsWith(TopicNames.RETRY_PREFIX)
+        return SystemTopic.RETRY.matches(header.topic())
                 && (times > header.maxReconsumeTimes()
                         || (times == header.maxReconsumeTimes()
                                 && Integer.toString(FIRST_RETRY_LEVEL + times)

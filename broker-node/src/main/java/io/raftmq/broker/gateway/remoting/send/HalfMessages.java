@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.gateway.common.CheckTerms;
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.OffsetId;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class HalfMessages {
                 || (header.sysFlag() & TRANSACTION_BITS) == PREPARED;
         if (!marked
                 || header.batch()
-                || TopicNames.groupOf(header.topic()) != null
+                || SystemTopic.groupOf(header.topic()) != null
                 || !header.producerGroup().equals(header.properties().get(PRODUCER_GROUP))) {
             return null;
         }

@@ -15,6 +15,7 @@ import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ final class SendBackHandler implements CommandHandler {
                 failed.message().reconsumeTimes(),
                 request.integer("maxReconsumeTimes", SendHeader.DEFAULT_MAX_RECONSUME_TIMES),
                 request.integer("delayLevel"));
-        String name = (level > 0 ? TopicNames.RETRY_PREFIX : TopicNames.DLQ_PREFIX) + group;
+        String name = (level > 0 ? SystemTopic.RETRY : SystemTopic.DLQ).of(group);
         exchange.requireSend(TopicNames.toNative(name));
         String origin = failed.place()
                 .id()

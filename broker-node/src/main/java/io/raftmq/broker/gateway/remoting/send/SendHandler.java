@@ -15,6 +15,7 @@ import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class SendHandler implements CommandHandler {
                     ResponseCode.NO_PERMISSION,
                     "topic " + header.topic() + " is reserved by RocketMQ; use another name");
         }
-        if (header.batch() && header.topic().startsWith(TopicNames.RETRY_PREFIX)) {
+        if (header.batch() && SystemTopic.RETRY.matches(header.topic())) {
             throw new RefusedException(
                     ResponseCode.MESSAGE_ILLEGAL,
                     "retry topic " + RefusedException.quote(header.topic())
@@ -85,7 +86,7 @@ final class SendHandler implements CommandHandler {
     private CompletableFuture<Command> store(Exchange exchange, SendHeader header, Topic topic, byte[] body) {
         // A client that had no route to a dead-letter topic assumes several queues.
         boolean anyQueue = header.queueId() < 0
-                || (header.queueId() >= topic.partitions() && TopicNames.groupOf(header.topic()) != null);
+                || (header.queueId() >= topic.partitions() && SystemTopic.groupOf(header.topic()) != null);
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.partitions()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(header, context.settings().transactionCheckInterval());
         Send send = new Send(
@@ -114,7 +115,7 @@ final class SendHandler implements CommandHandler {
                         "the body has " + message.body().length + " bytes, and topic " + header.topic() + " allows "
                                 + Topics.maxBodyBytes(topic));
             }
-            if (TopicNames.groupOf(header.topic()) != null) {
+            if (SystemTopic.groupOf(header.topic()) != null) {
                 MessageFields.suspendDedupeKey(message.properties());
             }
             MessageRecord record = MessageFields.toRecord(message, envelope, now);
@@ -147,7 +148,7 @@ final class SendHandler implements CommandHandler {
         if (stored.held()
                 && BatchKind.of(first) == BatchKind.TIMED
                 && first.delayLevel() == 0
-                && TopicNames.groupOf(header.topic()) == null) {
+                && SystemTopic.groupOf(header.topic()) == null) {
             RecallHandle handle = new RecallHandle(
                     header.topic(),
                     first.deliverAtMs(),

@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.send;
 
-import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.PropertyText;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -49,7 +49,7 @@ record SendHeader(
         MessageFields.setLevel(undelayed, 0);
         return new SendHeader(
                 producerGroup,
-                TopicNames.DLQ_PREFIX + TopicNames.groupOf(topic),
+                SystemTopic.DLQ.of(SystemTopic.RETRY.group(topic)),
                 1,
                 -1,
                 sysFlag,
