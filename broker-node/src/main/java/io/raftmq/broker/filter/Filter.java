@@ -1,6 +1,6 @@
 package io.raftmq.broker.filter;
 
-/** A compiled filter. Immutable and thread-safe; see {@link FilterCompiler}. */
+/** A compiled filter, equal to the same filter in another spelling. Immutable and thread-safe; see {@link FilterCompiler}. */
 public interface Filter {
     /** Lets everything pass. */
     Filter ALL = new Filter() {

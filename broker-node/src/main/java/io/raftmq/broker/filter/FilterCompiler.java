@@ -13,17 +13,28 @@ public final class FilterCompiler {
      * @throws BadFilterException saying where and why it breaks the grammar or a bound
      */
     public static Filter compile(String text) {
-        if (text.length() > FilterSyntax.MAX_CHARS) {
-            throw new BadFilterException(
-                    "a filter has at most " + FilterSyntax.MAX_CHARS + " characters, not " + text.length(), 0);
+        requireLength(text, FilterSyntax.MAX_TAG_LIST_CHARS);
+        Filter filter = parse(text);
+        if (!(filter instanceof TagFilter)) {
+            requireLength(text, FilterSyntax.MAX_CHARS);
         }
+        return filter;
+    }
+
+    private static void requireLength(String text, int limit) {
+        if (text.length() > limit) {
+            throw new BadFilterException("a filter has at most " + limit + " characters, not " + text.length(), 0);
+        }
+    }
+
+    private static Filter parse(String text) {
         int start = 0;
         while (start < text.length() && Character.isWhitespace(text.charAt(start))) {
             start++;
         }
         String prefix = FilterSyntax.SQL_PREFIX;
         if (text.regionMatches(true, start, prefix, 0, prefix.length())) {
-            return new SqlFilter(new SqlParser(text, start + prefix.length()).parse());
+            return SqlFilter.of(new SqlParser(text, start + prefix.length()).parse());
         }
         if (FilterSlips.lacksSqlPrefix(text)) {
             throw new BadFilterException(

@@ -1,7 +1,76 @@
 package io.raftmq.broker.filter;
 
-/** Lets messages for which a condition is true pass; false and unknown do not. */
-record SqlFilter(Condition condition) implements Filter {
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Matches the messages for which a condition is true; false and unknown do not match. Equality ignores spacing, the case of
+ * keywords, redundant parentheses, and the order within AND, OR and IN.
+ */
+final class SqlFilter implements Filter {
+    private final Condition condition;
+    private final Object normalForm;
+    private final int hash;
+
+    private record Unordered(String operator, Set<Object> parts) {}
+
+    private SqlFilter(Condition condition) {
+        this.condition = condition;
+        this.normalForm = normalForm(condition);
+        this.hash = normalForm.hashCode();
+    }
+
+    /** A condition that only lists tags becomes a tag filter. */
+    static Filter of(Condition condition) {
+        Set<String> tags = new LinkedHashSet<>();
+        return collectTags(condition, tags) ? TagFilter.of(tags) : new SqlFilter(condition);
+    }
+
+    private static boolean collectTags(Condition condition, Set<String> tags) {
+        if (condition instanceof Condition.Any any) {
+            return any.parts().stream().allMatch(part -> collectTags(part, tags));
+        }
+        if (normalForm(condition) instanceof Predicate.InTexts in
+                && !in.negated()
+                && in.property().name().equals(Properties.TAGS)) {
+            tags.addAll(in.texts());
+            return true;
+        }
+        return false;
+    }
+
+    private static Object normalForm(Condition condition) {
+        if (condition instanceof Condition.All all) {
+            return unordered("AND", all.parts());
+        } else if (condition instanceof Condition.Any any) {
+            return unordered("OR", any.parts());
+        } else if (condition instanceof Condition.Not not) {
+            return List.of("NOT", normalForm(not.part()));
+        } else if (condition instanceof Predicate.InNumbers in) {
+            return List.of(in.property(), Set.copyOf(in.numbers()), in.negated());
+        } else if (condition instanceof Predicate.Compare compare
+                && compare.left() instanceof Operand.Property property
+                && compare.right() instanceof Operand.Text text) {
+            return new Predicate.InTexts(property, Set.of(text.value()), compare.comparison() != Comparison.EQUAL);
+        }
+        return condition;
+    }
+
+    private static Object unordered(String operator, List<Condition> parts) {
+        Set<Object> forms = new HashSet<>();
+        for (Condition part : parts) {
+            Object form = normalForm(part);
+            if (form instanceof Unordered nested && nested.operator().equals(operator)) {
+                forms.addAll(nested.parts());
+            } else {
+                forms.add(form);
+            }
+        }
+        return forms.size() == 1 ? forms.iterator().next() : new Unordered(operator, forms);
+    }
+
     @Override
     public boolean matches(Properties message) {
         return condition.test(message) == Truth.TRUE;
@@ -10,5 +79,15 @@ record SqlFilter(Condition condition) implements Filter {
     @Override
     public boolean mayMatch(long tagSummary) {
         return condition.mayBeTrue(tagSummary);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof SqlFilter filter && (filter == this || normalForm.equals(filter.normalForm));
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.broker.filter;
 
 import io.raftmq.broker.filter.SqlToken.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -240,6 +241,7 @@ final class SqlParser {
             SqlNode constant = operand();
             if (constant instanceof Operand.Text text && numbers.isEmpty()) {
                 texts.add(text.value());
+                nodes--; // a set of strings costs one lookup, whatever its size
             } else if (constant instanceof Operand.Number number && texts.isEmpty()) {
                 numbers.add(number.value());
             } else {
@@ -249,7 +251,7 @@ final class SqlParser {
         } while (acceptSign(","));
         expectSign(")");
         return numbers.isEmpty()
-                ? new Predicate.InTexts(property, Set.copyOf(texts), negated)
+                ? new Predicate.InTexts(property, Collections.unmodifiableSet(texts), negated)
                 : new Predicate.InNumbers(property, List.copyOf(numbers), negated);
     }
 

@@ -12,14 +12,20 @@ final class TagFilter implements Filter {
     private final Set<String> tags;
     private final String text;
     private final long[] summaries;
+    private final int hash;
 
     private TagFilter(Set<String> tags, String text) {
-        this.tags = Set.copyOf(tags);
+        this.tags = tags;
+        this.hash = tags.hashCode();
         this.text = text;
         this.summaries = Stream.concat(tags.stream(), Stream.of(text))
                 .distinct()
                 .mapToLong(TagSummary::of)
                 .toArray();
+    }
+
+    static Filter of(Set<String> tags) {
+        return new TagFilter(tags, tags.iterator().next());
     }
 
     /** {@code A || B || C}; blanks around tags do not count. Tags are case-sensitive. A tag that equals the whole
@@ -44,6 +50,9 @@ final class TagFilter implements Filter {
             tags.add(tag);
             at = stop + SEPARATOR.length();
         }
+        if (!text.contains(SEPARATOR)) {
+            tags.add(text); // surrounding blanks may belong to the tag, so they are more than spelling
+        }
         return new TagFilter(tags, text);
     }
 
@@ -61,6 +70,16 @@ final class TagFilter implements Filter {
             }
         }
         return false;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof TagFilter filter && tags.equals(filter.tags);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.raftmq.broker.read;
 
 import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.Properties;
+import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.broker.metrics.FilterCounters;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.client.wire.MalformedException;
@@ -58,7 +60,7 @@ final class BatchSieve {
 
     private void sift(QueueEntry entry, ByteBuffer batch, BitSet passing) throws MalformedException {
         MessageHeads heads = MessageHeads.of(batch);
-        HeadProperties message = new HeadProperties(heads);
+        Properties message = StoredProperties.of(heads);
         int end = entry.firstSlot() + entry.count();
         for (int slot = 0; slot < end && heads.next(); slot++) {
             if (slot >= entry.firstSlot() && filter.matches(message)) {

@@ -142,7 +142,8 @@ class FilterGrammarTest {
 
     @Test
     void lengthDepthAndNodesAreBounded() {
-        assertThatThrownBy(() -> FilterCompiler.compile("A".repeat(2_049))).isInstanceOf(BadFilterException.class);
+        assertThatThrownBy(() -> FilterCompiler.compile("sql: a = '" + "A".repeat(2_049) + "'"))
+                .isInstanceOf(BadFilterException.class);
         assertThat(FilterCompiler.compile("sql:" + "(".repeat(63) + "a=1" + ")".repeat(63)))
                 .isNotNull();
         assertThatThrownBy(() -> FilterCompiler.compile("sql:" + "(".repeat(64) + "a=1" + ")".repeat(64)))

@@ -9,5 +9,8 @@ public final class FilterSyntax {
     /** A filter has no more characters than this. */
     public static final int MAX_CHARS = 2_048;
 
+    /** The limit for a filter that only lists tags. It fits the longest list of a RocketMQ client, quoted. */
+    public static final int MAX_TAG_LIST_CHARS = 132 << 10;
+
     private FilterSyntax() {}
 }

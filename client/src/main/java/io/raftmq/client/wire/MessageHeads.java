@@ -70,7 +70,19 @@ public final class MessageHeads {
 
     /** The message's tag, or null. */
     public @Nullable String tag() {
-        int length = find(FieldTag.TAG, fieldsFrom);
+        return field(FieldTag.TAG);
+    }
+
+    public @Nullable String messageGroup() {
+        return field(FieldTag.MESSAGE_GROUP);
+    }
+
+    public @Nullable String uniqueId() {
+        return field(FieldTag.UNIQUE_ID);
+    }
+
+    private @Nullable String field(int tag) {
+        int length = find(tag, fieldsFrom);
         return length < 0 ? null : text(length);
     }
 

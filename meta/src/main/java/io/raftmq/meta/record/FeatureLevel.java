@@ -58,6 +58,9 @@ public final class FeatureLevel {
     /** From here on a topic can have its own policy for a full disk. */
     public static final int DISK_FULL_POLICY = 4;
 
+    /** From here on the members of a group can differ in their topics and filters, and tag lists can be long. */
+    public static final int MEMBER_SUBSCRIPTIONS = 4;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 4;
 

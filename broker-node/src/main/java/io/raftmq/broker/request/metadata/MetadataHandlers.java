@@ -16,7 +16,9 @@ public final class MetadataHandlers {
         MetadataForwarder forwarder = node.metaForwarder();
         for (MetaApi<?, ?> api : MetaApi.ALL) {
             MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
-            table.put(api.key(), api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler) : handler);
+            table.put(
+                    api.key(),
+                    api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler, node.meta()::image) : handler);
             if (api.key() == ApiKey.ALTER_USER) {
                 table.put(api.key(), new AlterUserHandler(handler, access));
             }

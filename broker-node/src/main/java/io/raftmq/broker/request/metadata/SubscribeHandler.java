@@ -3,26 +3,38 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.BadFilterException;
 import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.filter.FilterCompiler;
+import io.raftmq.broker.filter.FilterCache;
+import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.function.Supplier;
 
-/** SUBSCRIBE: refuses filters that cannot be understood before the metadata group hears of them. */
+/** SUBSCRIBE: refuses invalid filters, and spells the others as their group does, because the metadata group compares texts. */
 final class SubscribeHandler implements ApiHandler {
-    private final ApiHandler metadataGroup;
+    private final MetadataGroupHandler metadataGroup;
+    private final Supplier<MetadataImage> image;
 
-    SubscribeHandler(ApiHandler metadataGroup) {
+    SubscribeHandler(MetadataGroupHandler metadataGroup, Supplier<MetadataImage> image) {
         this.metadataGroup = metadataGroup;
+        this.image = image;
     }
 
     @Override
     public void handle(Call call) {
-        for (Subscription subscription : call.header(SubscribeRequest.parser()).getSubscriptionsList()) {
+        SubscribeRequest.Builder request = call.header(SubscribeRequest.parser()).toBuilder();
+        ConsumerGroup group = image.get().groups().get(request.getGroup());
+        for (Subscription.Builder subscription : request.getSubscriptionsBuilderList()) {
+            if (group != null) {
+                subscription.setFilter(
+                        SubscribedFilters.spelling(group, subscription.getTopic(), subscription.getFilter()));
+            }
             try {
-                if (FilterCompiler.compile(subscription.getFilter()) != Filter.ALL
+                if (FilterCache.get(subscription.getFilter()) != Filter.ALL
                         && SystemTopic.DLQ.matches(subscription.getTopic())) {
                     call.fail(
                             ErrorCode.BAD_FILTER,
@@ -36,6 +48,6 @@ final class SubscribeHandler implements ApiHandler {
                 return;
             }
         }
-        metadataGroup.handle(call);
+        metadataGroup.submit(call, request.build());
     }
 }

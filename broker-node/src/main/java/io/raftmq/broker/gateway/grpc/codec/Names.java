@@ -1,13 +1,13 @@
 package io.raftmq.broker.gateway.grpc.codec;
 
+import io.raftmq.broker.filter.BadFilterException;
+import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
-import io.raftmq.client.wire.FilterSyntax;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
-import java.util.Arrays;
-import java.util.stream.Collectors;
 
 /** Checks the names and filters in a request. Namespaces are ignored, as in RocketMQ. */
 public final class Names {
@@ -49,19 +49,19 @@ public final class Names {
         return name;
     }
 
-    /** The native form of a filter, spelled as the native client does, so that both kinds of consumer can share a group. */
+    /** The native form of a filter. */
     public static String filter(FilterExpression filter) {
-        String text = filter.getExpression().strip();
-        if (text.isEmpty() || text.equals(FilterSyntax.ALL)) {
-            return FilterSyntax.ALL;
+        if (filter.getType() == FilterType.UNRECOGNIZED) {
+            throw new StatusException(Code.ILLEGAL_FILTER_EXPRESSION, "a filter must have the type TAG or SQL");
         }
-        if (text.length() > FilterSyntax.MAX_CHARS || filter.getType() == FilterType.UNRECOGNIZED) {
+        try {
+            return filter.getType() == FilterType.SQL
+                    ? RocketMqFilters.ofSql(filter.getExpression())
+                    : RocketMqFilters.ofTags(filter.getExpression());
+        } catch (BadFilterException e) {
             throw new StatusException(
                     Code.ILLEGAL_FILTER_EXPRESSION,
-                    "a filter must have the type TAG or SQL and at most " + FilterSyntax.MAX_CHARS + " characters");
+                    "the filter is not valid: " + Printable.line(String.valueOf(e.getMessage())));
         }
-        return filter.getType() == FilterType.SQL
-                ? FilterSyntax.SQL_PREFIX + " " + text
-                : Arrays.stream(text.split("\\|\\|", -1)).map(String::strip).collect(Collectors.joining(" || "));
     }
 }

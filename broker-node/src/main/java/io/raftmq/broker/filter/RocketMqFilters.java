@@ -1,0 +1,51 @@
+package io.raftmq.broker.filter;
+
+import io.raftmq.client.wire.FilterSyntax;
+import java.util.Arrays;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Translates the expressions of RocketMQ's classic and gRPC clients into native filters. */
+public final class RocketMqFilters {
+    static final int MAX_CHARS = 64 << 10;
+
+    private static final Pattern PLAIN_TAG = Pattern.compile("[\\p{L}\\p{N}_.-]+");
+
+    private RocketMqFilters() {}
+
+    /**
+     * Tags separated by {@code ||}. Empty ones are dropped, and an expression without any matches everything.
+     *
+     * @throws BadFilterException if the expression is too long
+     */
+    public static String ofTags(String expression) {
+        if (expression.length() > MAX_CHARS) {
+            throw new BadFilterException(
+                    "a tag expression has at most " + MAX_CHARS + " characters, not " + expression.length(), 0);
+        }
+        SortedSet<String> tags = Arrays.stream(expression.split("\\|\\|", -1))
+                .map(String::trim)
+                .filter(tag -> !tag.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (tags.isEmpty() || expression.trim().equals(FilterSyntax.ALL)) {
+            return FilterSyntax.ALL;
+        }
+        // The native tag syntax gives some characters a meaning that RocketMQ's does not.
+        return tags.stream().allMatch(PLAIN_TAG.asMatchPredicate())
+                ? String.join(" || ", tags)
+                : tags.stream()
+                        .map(tag -> "'" + tag.replace("'", "''") + "'")
+                        .collect(Collectors.joining(",", FilterSyntax.SQL_PREFIX + " TAGS IN (", ")"));
+    }
+
+    /** An SQL92 condition, which is checked when the filter is compiled. */
+    public static String ofSql(String expression) {
+        String condition = expression.strip();
+        if (condition.isEmpty() || condition.equals(FilterSyntax.ALL)) {
+            return FilterSyntax.ALL;
+        }
+        return FilterSyntax.SQL_PREFIX + " " + condition;
+    }
+}
