@@ -57,7 +57,7 @@ class DumpTest {
 
     private static Path stopped;
 
-    /** Copied while the node ran, which is what kill -9 leaves: five more orders than its state knows. */
+    /** As after a crash between two flushes of the state: five more orders than its state knows. */
     private static Path crashed;
 
     private static Result whileRunning;
@@ -99,6 +99,7 @@ class DumpTest {
             client.admin().createTopic("keyed", 1, TopicSettings.defaults());
             PackedBatches.send(client, "keyed");
         }
+        Path earlierState = copy(stopped.resolve("store/state"), shared.resolve("earlier"));
         try (BrokerNode node = Nodes.start(config);
                 RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort())) {
             send(client, ORDERS - 5, ORDERS);
@@ -110,7 +111,7 @@ class DumpTest {
             }
             settle(client, true);
             PackedBatches.send(client, "keyed");
-            copy(stopped, crashed);
+
             whileRunning = dump(stopped);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             RaftMqCli.run(
@@ -120,6 +121,9 @@ class DumpTest {
                             .split(" "));
             consumed = parse(out);
         }
+        Path state = copy(stopped, crashed).resolve("store/state");
+        Files.move(state, shared.resolve("later"));
+        Files.move(earlierState, state);
     }
 
     private static void send(RaftMqClient client, int from, int to) {
@@ -323,7 +327,7 @@ class DumpTest {
     void flippedBytesCostOnlyTheirMessages() throws Exception {
         Path data = copy(stopped, dir.resolve("data"));
         flip(data, order(3));
-        overwrite(data, order(20), 300, new byte[300]); // its record's header too
+        StoredEntry.inPartition(data, order(20)).loseHeader();
         // Both copies of a header: the index file has the salt too.
         try (RandomAccessFile file = new RandomAccessFile(segments(data).get(0).toFile(), "rw")) {
             file.write(new byte[1024]);
@@ -470,17 +474,6 @@ class DumpTest {
     }
 
     private static void flip(Path data, String text) throws IOException {
-        overwrite(data, text, 0, new byte[] {(byte) ~text.charAt(0)});
-    }
-
-    private static void overwrite(Path data, String text, int before, byte[] bytes) throws IOException {
-        Path segment = segments(data).stream()
-                .filter(file -> find(file, text) >= 0)
-                .findFirst()
-                .orElseThrow();
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.seek(find(segment, text) - before);
-            file.write(bytes);
-        }
+        StoredEntry.inPartition(data, text).flipBit();
     }
 }

@@ -1,6 +1,7 @@
 package io.raftmq.broker;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.raftmq.broker.StoredEntry.inMetadata;
+import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,6 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.raft.StoppedStore;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,11 +52,11 @@ final class RecoverCorruptionTest {
                     "node 1 has all replicas",
                     () -> cluster.node(1).view().partitions().all().size() == 5);
             stopCaughtUp(cluster, 1, 2, 3);
-            DamagedFiles log = log(cluster, 1);
-            log.zero("payload", 0, 4); // the metadata entry that created the topic
-            log.zero("payload#2.", 0, 4);
-            log.zero("header#2.", -150, 150);
-            log.zero("sector#4.", 300, 512);
+            Path data = cluster.directory(1);
+            inMetadata(data, "payload").losePayload();
+            inPartition(data, "payload#2.").losePayload();
+            inPartition(data, "header#2.").loseHeader();
+            inPartition(data, "sector#4.").loseEndOfWrite();
             makeUnusable(cluster, new GroupId(half, 1));
 
             assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2,3", "--confirm")
@@ -108,11 +108,12 @@ final class RecoverCorruptionTest {
                 orders.create("both", 5);
             }
             stopWithNodeTwoBehind(cluster);
-            log(cluster, 1).zero("shared#1.", 300, 700);
-            log(cluster, 2).zero("shared#3.", 0, 4);
+            inPartition(cluster.directory(1), "shared#2.").loseHeader();
+            inPartition(cluster.directory(1), "shared#1.").loseEndOfWrite();
+            inPartition(cluster.directory(2), "shared#3.").losePayload();
             for (int node = 1; node <= 2; node++) {
-                log(cluster, node).zero("both", 0, 4);
-                log(cluster, node).zero("both#2.", 0, 4);
+                inMetadata(cluster.directory(node), "both").losePayload();
+                inPartition(cluster.directory(node), "both#2.").losePayload();
             }
             forgetState(cluster, 2);
 
@@ -151,10 +152,12 @@ final class RecoverCorruptionTest {
                     .contains("needs feature level 4");
             cluster.stop(1);
             forgetState(cluster, 1);
-            log(cluster, 1).zero("nameless", 0, 8);
-            LogDamage.flipAByteOf("flipped", log(cluster, 1).directory());
-            log(cluster, 1).zero("flipped#2.", 300, 512);
-            corruptLast("latecomer", log(cluster, 1).directory()); // where the group began in the partition
+            Path data = cluster.directory(1);
+            inMetadata(data, "nameless").losePayload();
+            inMetadata(data, "flipped").flipBit();
+            inPartition(data, "flipped#3.").loseHeader();
+            inPartition(data, "flipped#2.").loseEndOfWrite();
+            inPartition(data, "latecomer").losePayload(); // where the group began in the partition
             assertRefusedWithoutRoom(cluster);
 
             assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
@@ -164,7 +167,7 @@ final class RecoverCorruptionTest {
             cluster.restartWith(1, Map.of("feature.level", "0"));
             try (Orders orders = Orders.at(cluster.node(1))) {
                 assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
-                assertThat(orders.pull("flipped", 5)).contains(0, 1, 4, 5).doesNotContain(2);
+                assertThat(orders.pull("flipped", 5)).containsExactly(0, 1, 4, 5);
                 assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
                 try (SimpleConsumer consumer = fromLatest(orders)) {
                     List<MessageView> first = poll(consumer);
@@ -188,14 +191,6 @@ final class RecoverCorruptionTest {
 
     private static List<MessageView> poll(SimpleConsumer consumer) {
         return consumer.receive(1, Duration.ofHours(1), Duration.ofSeconds(1));
-    }
-
-    private static void corruptLast(String text, Path log) throws IOException {
-        Path segment = log.resolve("00000000000000000000.log");
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.seek(Files.readString(segment, ISO_8859_1).lastIndexOf(text));
-            file.writeInt(0);
-        }
     }
 
     private static void assertRefusedWithoutRoom(TestCluster cluster) throws Exception {
@@ -266,9 +261,5 @@ final class RecoverCorruptionTest {
                 })) {
             store.setAside(id);
         }
-    }
-
-    private static DamagedFiles log(TestCluster cluster, int node) {
-        return new DamagedFiles(cluster.directory(node).resolve("store/log"));
     }
 }
