@@ -6,6 +6,7 @@ import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.http.Router;
@@ -113,7 +114,11 @@ public final class BrokerNode implements AutoCloseable {
 
     /** What this node's front ends call. */
     BrokerApi api() {
-        return serving().api();
+        return services().api();
+    }
+
+    GatewayServices services() {
+        return serving().services();
     }
 
     /** The name server address for RocketMQ clients, as host:port; empty if the gateway is off. */

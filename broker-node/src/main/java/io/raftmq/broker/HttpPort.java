@@ -35,7 +35,7 @@ final class HttpPort implements AutoCloseable {
     /** Called once the node serves requests. Routes that call the cluster are added here. */
     void serve(NodeView view, NodeAssembly.Serving serving) {
         InProcessClients started = new InProcessClients(
-                serving.api(),
+                serving.services(),
                 config.advertisedHost(),
                 config.defaultListener().client().advertisedOr(view.server().port()));
         clients = started;

@@ -122,7 +122,7 @@ final class NodeAssembly {
     record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
 
     /** What front ends call, and the RocketMQ gateway if it is on. */
-    record Serving(BrokerApi api, @Nullable RemotingGateway rocketMq) {}
+    record Serving(GatewayServices services, @Nullable RemotingGateway rocketMq) {}
 
     NodeAssembly(BrokerConfig config, LiveSettings settings, DataDirectory directory, ClosingOrder closing) {
         this.config = config;
@@ -418,6 +418,6 @@ final class NodeAssembly {
             hosting.view().stats().countConnections("grpc", grpc.counters().connections()::get);
             startedGrpc = Optional.of(grpc);
         }
-        return new Serving(api, rocketMq);
+        return new Serving(services, rocketMq);
     }
 }

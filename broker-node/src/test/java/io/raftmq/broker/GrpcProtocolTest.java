@@ -398,7 +398,7 @@ class GrpcProtocolTest {
     @Test
     void renewalEndsAtTheConsumeTimeout() throws Exception {
         client.admin()
-                .alterGroup(requests.group(), GroupSettings.unchanged().withConsumeTimeout(Duration.ofSeconds(4)));
+                .alterGroup(requests.group(), GroupSettings.unchanged().withConsumeTimeout(Duration.ofSeconds(1)));
         sendAndReceive(requests.receive().setAutoRenew(true));
 
         assertThat(probe.receive(requests.receive().setAutoRenew(true))

@@ -269,7 +269,7 @@ class HttpAccessTest {
         Principal boss =
                 new Principal("boss", node.api().image().users().get("boss").verifier());
         AtomicBoolean connected = new AtomicBoolean(true);
-        try (InProcessClients inside = new InProcessClients(node.api(), "127.0.0.1", node.clientPort())) {
+        try (InProcessClients inside = new InProcessClients(node.services(), "127.0.0.1", node.clientPort())) {
             UserClient client = inside.open(boss, InetAddress.getLoopbackAddress(), connected::get, false);
             client.admin().createTopic("jobs", 1, TopicSettings.defaults());
             client.send(Message.of("jobs", "job".getBytes(UTF_8))).get();
@@ -314,7 +314,7 @@ class HttpAccessTest {
         assertThat(as("watcher", 0, "GET /api/topics").body()).contains("orders");
         assertThat(as("watcher", 0, "POST /api/send/orders").statusCode()).isEqualTo(403);
         try (RaftMqClient watcher = connect("watcher", PASSWORD);
-                InProcessClients inside = new InProcessClients(NODES.get(0).api(), "127.0.0.1", 1)) {
+                InProcessClients inside = new InProcessClients(NODES.get(0).services(), "127.0.0.1", 1)) {
             Admin admin = watcher.admin();
             assertThat(admin.listTopics()).contains("orders");
             assertThat(admin.listClients(1)).isNotEmpty();

@@ -126,6 +126,7 @@ public record BrokerConfig(
      * @param sharedAddress host:port, or empty
      * @param metrics whether metrics also appear under RocketMQ's names
      * @param grpcPort -1 if the gRPC gateway is off
+     * @param grpcStartsAtLatest whether a new gRPC group skips earlier messages in young partitions too
      */
     public record RocketMq(
             int nameServerPort,
@@ -138,7 +139,36 @@ public record BrokerConfig(
             Duration transactionCheckInterval,
             Duration drainTime,
             boolean metrics,
-            int grpcPort) {
+            int grpcPort,
+            boolean grpcStartsAtLatest) {
+        /** The constructor of 0.2.0. */
+        public RocketMq(
+                int nameServerPort,
+                int brokerPort,
+                boolean portFallback,
+                String clusterName,
+                String sharedAddress,
+                boolean secondBroker,
+                int maxPullMessages,
+                Duration transactionCheckInterval,
+                Duration drainTime,
+                boolean metrics,
+                int grpcPort) {
+            this(
+                    nameServerPort,
+                    brokerPort,
+                    portFallback,
+                    clusterName,
+                    sharedAddress,
+                    secondBroker,
+                    maxPullMessages,
+                    transactionCheckInterval,
+                    drainTime,
+                    metrics,
+                    grpcPort,
+                    false);
+        }
+
         public boolean isOn() {
             return nameServerPort >= 0;
         }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.config;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +25,9 @@ final class RocketMqSettings {
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_TRANSACTION_CHECK_INTERVAL)),
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_DRAIN_TIME)),
                 values.flag(Setting.ROCKETMQ_METRICS),
-                values.integer(Setting.GRPC_PORT));
+                values.integer(Setting.GRPC_PORT),
+                values.oneOf(Setting.GRPC_GROUP_START, List.of("rocketmq", "latest"))
+                        .equals("latest"));
         Matcher address = ADDRESS.matcher(settings.sharedAddress());
         if (!settings.sharedAddress().isEmpty()
                 && (!address.matches() || Integer.parseInt(address.group(1)) > MAX_PORT)) {

@@ -1,10 +1,12 @@
 package io.raftmq.broker.inprocess;
 
+import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Principal;
-import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.Workers;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
@@ -12,7 +14,6 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SendReceipt;
-import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.net.Endpoint;
 import io.raftmq.client.net.Transport;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,7 +36,6 @@ public final class InProcessClients implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(30);
-    private static final int CHECK_CLIENT_MS = 250;
     private static final int MAX_CLOSING = 1_024;
 
     private static final ProducerOptions PRODUCER = ProducerOptions.builder()
@@ -49,12 +48,11 @@ public final class InProcessClients implements AutoCloseable {
 
     private record ConsumerKey(Identity identity, SimpleConsumerOptions options) {}
 
-    private record PooledConsumer(SimpleConsumer consumer, MemberTransport member) {}
-
-    private final BrokerApi api;
+    private final GatewayServices node;
+    private final Workers workers = new Workers();
     private final Endpoint self;
 
-    /** Closing a producer or consumer blocks. */
+    /** Closing a producer blocks. */
     private final ThreadPoolExecutor closing = new ThreadPoolExecutor(
             0,
             1,
@@ -65,15 +63,14 @@ public final class InProcessClients implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
 
     private final Pool<Identity, Producer> producers =
-            new Pool<>("producers", producer -> false, producer -> closing.execute(producer::close));
-    private final Pool<ConsumerKey, PooledConsumer> consumers = new Pool<>(
-            "consumers", pooled -> pooled.member().isReplaced(), pooled -> closing.execute(pooled.consumer()::close));
+            new Pool<>("producers", producer -> closing.execute(producer::close));
+    private final Pool<ConsumerKey, HttpConsumer> consumers = new Pool<>("consumers", HttpConsumer::close);
     private @Nullable EmbeddedClients started;
     private volatile boolean closed;
 
     /** The host and port are this node's, and appear in error messages. */
-    public InProcessClients(BrokerApi api, String host, int port) {
-        this.api = api;
+    public InProcessClients(GatewayServices node, String host, int port) {
+        this.node = node;
         this.self = new Endpoint(host, port);
     }
 
@@ -107,11 +104,23 @@ public final class InProcessClients implements AutoCloseable {
         return started;
     }
 
+    GatewayServices node() {
+        return node;
+    }
+
+    EventLoop loop() {
+        return clients().loop();
+    }
+
     ApiTransport transport(Identity identity, BooleanSupplier open) {
-        LocalCaller caller = new LocalCaller(
-                clients().loop(), identity.address(), () -> !closed && open.getAsBoolean(), identity.user());
+        return transport(identity, loop(), open);
+    }
+
+    ApiTransport transport(Identity identity, EventLoop loop, BooleanSupplier open) {
+        LocalCaller caller =
+                new LocalCaller(loop, identity.address(), () -> !closed && open.getAsBoolean(), identity.user());
         caller.nameClient(CLIENT_ID);
-        return new ApiTransport(api, caller, self, identity.figuresOnly());
+        return new ApiTransport(node.api(), caller, self, identity.figuresOnly());
     }
 
     RaftMqClient client(Transport transport) {
@@ -129,7 +138,6 @@ public final class InProcessClients implements AutoCloseable {
         return producers.use(
                 identity,
                 () -> client(transport(identity, () -> true)).producer(PRODUCER),
-                false,
                 producer -> producer.sendAsync(message));
     }
 
@@ -138,43 +146,18 @@ public final class InProcessClients implements AutoCloseable {
             BooleanSupplier open,
             SimpleConsumerOptions options,
             int max,
-            Duration invisible,
+            int invisibleMs,
             Duration wait) {
-        checkClosing();
-        return consumers.use(new ConsumerKey(identity, options), () -> newConsumer(identity, options), true, pooled -> {
-            CompletableFuture<List<MessageView>> received = pooled.consumer().receiveAsync(max, invisible, wait);
-            ScheduledFuture<?> check = clients()
-                    .loop()
-                    .scheduleWithFixedDelay(
-                            () -> {
-                                if (!open.getAsBoolean()) {
-                                    received.completeExceptionally(new CallFailedException(
-                                            ErrorCode.NOT_READY, "the client has disconnected"));
-                                }
-                            },
-                            CHECK_CLIENT_MS,
-                            CHECK_CLIENT_MS,
-                            TimeUnit.MILLISECONDS);
-            return received.whenComplete((messages, thrown) -> check.cancel(false));
-        });
-    }
-
-    private PooledConsumer newConsumer(Identity identity, SimpleConsumerOptions options) {
-        String group = options.group();
-        // This node's metadata may lag, so its other consumers are told of a new version directly.
-        MemberTransport member = new MemberTransport(
-                transport(identity, () -> true),
-                api::image,
-                group,
-                version -> consumers.forEach(other -> other.member().groupReached(group, version)));
-        return new PooledConsumer(client(member).simpleConsumer(options), member);
+        return consumers.use(
+                new ConsumerKey(identity, options),
+                () -> new HttpConsumer(this, identity, workers, options),
+                consumer -> consumer.receive(max, invisibleMs, wait, open));
     }
 
     /** Bounds the queue of {@link #closing}. */
     private void checkClosing() {
         if (closing.getQueue().size() > MAX_CLOSING) {
-            throw new CallFailedException(
-                    ErrorCode.BUSY, "too many HTTP producers and consumers are closing; retry later");
+            throw new CallFailedException(ErrorCode.BUSY, "too many HTTP producers are closing; retry later");
         }
     }
 
@@ -188,6 +171,7 @@ public final class InProcessClients implements AutoCloseable {
             started = null;
         }
         closing.shutdownNow();
+        workers.close();
         if (running != null) {
             running.close();
         }

@@ -3,6 +3,8 @@ package io.raftmq.broker.inprocess;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.lease.LeaseCalls;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Claims;
 import io.raftmq.client.Message;
@@ -12,14 +14,9 @@ import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.SimpleConsumerOptions;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.proto.AckRequest;
-import io.raftmq.client.wire.proto.AckResponse;
-import io.raftmq.client.wire.proto.AckRun;
-import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
-import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -72,64 +69,54 @@ public final class UserClient {
      */
     public CompletableFuture<List<MessageView>> receive(
             SimpleConsumerOptions options, int max, Duration invisible, Duration wait) {
-        return shared.receive(identity, open, options, max, invisible, wait);
+        return shared.receive(identity, open, options, max, millis(invisible), wait);
     }
 
-    /** Acknowledges a message that was received through any node. Fails with LEASE_EXPIRED if another consumer has it. */
-    public CompletableFuture<Void> ack(String group, Receipt receipt) {
-        AckRequest request = AckRequest.newBuilder()
-                .setGroup(group)
-                .setTopicUid(receipt.topicUid())
-                .setPartition(receipt.partition())
-                .addRuns(run(receipt))
-                .build();
-        return call(Request.of(ApiKey.ACK, request, AckResponse.parser()).asRepeatable())
-                .thenAccept(response -> check(response.header().getResults(0), group));
+    /** Acknowledges messages that were received through any node. All are attempted; fails with LEASE_EXPIRED if another consumer has one. */
+    public CompletableFuture<Void> ack(String group, Receipt... receipts) {
+        // A receipt does not name its group, nor did those of 0.2.0 say whether they were a dead letter's.
+        return change(group, LeaseCalls.Kind.ACK_EXACT, 0, "", receipts);
     }
 
     /** Fails this attempt: the message is redelivered after the delay or, if that is null, as the group's retry policy says. */
     public CompletableFuture<Void> retry(String group, Receipt receipt, @Nullable Duration delay) {
-        return change(
-                        group,
-                        receipt,
-                        ChangeInvisibleRequest.newBuilder()
-                                .setFailed(true)
-                                .setByPolicy(delay == null)
-                                .setInvisibleMs(delay == null ? 0 : millis(delay)))
-                .thenAccept(response -> {});
+        return delay == null
+                ? change(group, LeaseCalls.Kind.RETRY_BY_POLICY, 0, "", receipt)
+                : change(group, LeaseCalls.Kind.RETRY_AFTER, millis(delay), "", receipt);
     }
 
     /** Moves the message to the group's dead letters. */
     public CompletableFuture<Void> reject(String group, Receipt receipt, String note) {
-        return change(
-                        group,
-                        receipt,
-                        ChangeInvisibleRequest.newBuilder()
-                                .setFailed(true)
-                                .setReject(true)
-                                .setNote(note))
-                .thenAccept(response -> {});
+        return change(group, LeaseCalls.Kind.DEAD_LETTER, 0, note, receipt);
     }
 
-    /** Extends the lease to {@code invisible} from now, and returns the receipt that replaces this one. */
+    /** Extends the lease to {@code invisible} from now, and returns the receipt to use from then on. */
     public CompletableFuture<Receipt> renew(String group, Receipt receipt, Duration invisible) {
-        return change(group, receipt, ChangeInvisibleRequest.newBuilder().setInvisibleMs(millis(invisible)))
-                .thenApply(response -> response.getLeaseIdsCount() == 0
-                        ? receipt
-                        : new Receipt(
-                                receipt.topicUid(), receipt.partition(), receipt.offset(), response.getLeaseIds(0)));
+        return change(group, LeaseCalls.Kind.RENEW, millis(invisible), "", receipt)
+                .thenApply(done -> receipt);
     }
 
-    private CompletableFuture<ChangeInvisibleResponse> change(
-            String group, Receipt receipt, ChangeInvisibleRequest.Builder request) {
-        request.setGroup(group)
-                .setTopicUid(receipt.topicUid())
-                .setPartition(receipt.partition())
-                .addRuns(run(receipt));
-        return call(Request.of(ApiKey.CHANGE_INVISIBLE, request.build(), ChangeInvisibleResponse.parser()))
-                .thenApply(response -> {
-                    check(response.header().getResults(0), group);
-                    return response.header();
+    private CompletableFuture<Void> change(
+            String group, LeaseCalls.Kind kind, int invisibleMs, String note, Receipt... receipts) {
+        HttpCaller caller = new HttpCaller(shared, identity, shared.loop(), open);
+        LeaseCalls calls = new LeaseCalls(caller, group);
+        return CompletableFuture.supplyAsync(
+                        () -> Arrays.stream(receipts)
+                                .map(receipt -> calls.submit(
+                                        receipt.source(),
+                                        kind,
+                                        invisibleMs,
+                                        note,
+                                        LeaseCalls.runOf(receipt.position(), receipt.leaseId())))
+                                .toList(),
+                        caller.loop())
+                .thenCompose(Futures::all)
+                .thenAccept(results -> {
+                    if (results.contains(false)) {
+                        throw new CallFailedException(
+                                ErrorCode.LEASE_EXPIRED,
+                                "the receipt holds no lease in group " + group + "; it may have expired");
+                    }
                 });
     }
 
@@ -138,21 +125,6 @@ public final class UserClient {
             throw new IllegalArgumentException("the time must be 0 to 12 h, not " + time);
         }
         return (int) time.toMillis();
-    }
-
-    private static AckRun run(Receipt receipt) {
-        return AckRun.newBuilder()
-                .setFirstOffset(receipt.offset())
-                .setCount(1)
-                .setLeaseId(receipt.leaseId())
-                .build();
-    }
-
-    private static void check(int result, String group) {
-        if (result != 0) {
-            throw new CallFailedException(
-                    ErrorCode.of(result), "the receipt holds no lease in group " + group + "; it may have expired");
-        }
     }
 
     private synchronized RaftMqClient client() {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 
 /** Receiving under leases, with long polling. */
 final class ReceiveRoutes {
@@ -143,9 +142,9 @@ final class ReceiveRoutes {
         } catch (IllegalArgumentException e) {
             throw Input.invalid("receipts", "is invalid: " + e.getMessage());
         }
-        return CompletableFuture.allOf(receipts.stream()
-                        .map(receipt -> in.request().client().ack(in.group(), receipt))
-                        .toArray(CompletableFuture<?>[]::new))
+        return in.request()
+                .client()
+                .ack(in.group(), receipts.toArray(Receipt[]::new))
                 .thenApply(done -> Json.map("acked", receipts.size()));
     }
 

@@ -8,14 +8,19 @@ import io.raftmq.client.wire.SystemTopic;
  * @param topic whose partitions are asked
  * @param deadLettersOf the group, or empty
  */
-record ConsumedTopic(String topic, String deadLettersOf) {
+public record ConsumedTopic(String topic, String deadLettersOf) {
 
     /** Whether it stands for dead letters. */
     boolean isDeadLetters() {
         return !deadLettersOf.isEmpty();
     }
 
-    static ConsumedTopic of(String name) {
+    /** The inverse of {@link #of}. */
+    public String name() {
+        return isDeadLetters() ? SystemTopic.DLQ.of(deadLettersOf, topic) : topic;
+    }
+
+    public static ConsumedTopic of(String name) {
         return SystemTopic.isNarrowed(name)
                 ? new ConsumedTopic(SystemTopic.topicOf(name), SystemTopic.DLQ.group(name))
                 : new ConsumedTopic(name, "");

@@ -54,7 +54,7 @@ public final class StoredBatches {
         return bytes;
     }
 
-    private static MessageView view(Source source, long offset, Instant storeTime, MessageRecord record) {
+    public static MessageView view(Source source, long offset, Instant storeTime, MessageRecord record) {
         return new MessageView(
                 new MessageId(source.topicUid(), source.partition(), offset),
                 source.topic(),
@@ -80,7 +80,7 @@ public final class StoredBatches {
     }
 
     /** A dead letter, delivered under a lease: the message has its own id again, and tells of its death. */
-    static MessageView dead(MessageView message, int attempt, Lease lease, DeadLetterInfo letter) {
+    public static MessageView dead(MessageView message, int attempt, Lease lease, DeadLetterInfo letter) {
         return dead(message, letter).withDelivery(attempt, new Lease(lease.id(), lease.deadline(), letter.getNumber()));
     }
 }

@@ -22,6 +22,15 @@ public final class Futures {
         return cause(thrown) instanceof CallFailedException failed ? failed.code() : null;
     }
 
+    /** Whether a native call failed only because its partition or the metadata group has no leader at the moment. */
+    public static boolean isUnavailable(Throwable thrown) {
+        ErrorCode code = code(thrown);
+        return code == ErrorCode.NOT_LEADER
+                || code == ErrorCode.NOT_META_LEADER
+                || code == ErrorCode.NOT_READY
+                || code == ErrorCode.TIMED_OUT;
+    }
+
     /** For passing on an exception that a recovery function does not handle. */
     public static CompletionException rethrow(Throwable thrown) {
         return new CompletionException(cause(thrown));

@@ -28,6 +28,9 @@ public record StoredRecord(long offset, long storeTimeMs, MessageRecord message)
             BatchRef ref = refs.get(i);
             starts[i] = ref.getSameAs() > 0 ? starts[ref.getSameAs() - 1] : next;
             next += ref.getLength();
+            if (ref.getCount() == 0) {
+                continue;
+            }
             if (starts[i] != decodedAt) {
                 decodedAt = starts[i];
                 decoded = RecordBatch.read(payload.duplicate().position(decodedAt))

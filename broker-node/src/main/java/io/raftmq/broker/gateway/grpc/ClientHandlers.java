@@ -1,5 +1,8 @@
 package io.raftmq.broker.gateway.grpc;
 
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
+import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
@@ -15,14 +18,18 @@ import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.proto.Subscription;
 import io.raftmq.broker.gateway.grpc.proto.SubscriptionEntry;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.broker.gateway.grpc.route.RoutedTopics;
 import io.raftmq.broker.gateway.grpc.send.Publisher;
 import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.DuplicateIds;
 import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Telemetry, Heartbeat and NotifyClientTermination: a client's start, life and end. */
 final class ClientHandlers {
@@ -54,7 +61,7 @@ final class ClientHandlers {
         client.terminate();
         return member == null
                 ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
-                : member.leave().thenApply(left -> Statuses.ONLY_OK);
+                : member.consumer().leave().thenApply(left -> Statuses.ONLY_OK);
     }
 
     private static CompletableFuture<?> telemetry(Rpc stream, TelemetryCommand command) {
@@ -64,7 +71,10 @@ final class ClientHandlers {
         Settings settings = command.getSettings();
         return switch (settings.getClientType()) {
             case PRODUCER -> producer(stream, settings);
-            case PUSH_CONSUMER, SIMPLE_CONSUMER -> consumer(stream, settings);
+            case PUSH_CONSUMER, SIMPLE_CONSUMER ->
+                CompletableFuture.completedFuture(settings)
+                        .thenCompose(same -> consumer(stream, settings))
+                        .whenComplete((done, thrown) -> report(stream.client(), settings, "", thrown));
             case PULL_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
                 throw new StatusException(
                         Code.NOT_IMPLEMENTED,
@@ -86,17 +96,20 @@ final class ClientHandlers {
     }
 
     /** A consumer whose subscription is refused still starts. Its receives report why. */
-    private static CompletableFuture<?> consumer(Rpc stream, Settings settings) {
+    private static CompletableFuture<Void> consumer(Rpc stream, Settings settings) {
         Client client = stream.client();
         String group = Names.group(settings.getSubscription().getGroup());
-        Map<String, String> filters = new HashMap<>();
-        for (SubscriptionEntry entry : settings.getSubscription().getSubscriptionsList()) {
-            filters.put(Names.topic(entry.getTopic()), Names.filter(entry.getExpression()));
-        }
         return client.requireGroup(group).thenCompose(allowed -> {
+            Map<String, String> filters = filters(client, settings);
+            LeaseConsumer consumer = GroupMember.of(client, group).consumer();
+            client.role(DuplicateIds.class, DuplicateIds::new).declared(group, settings);
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-            var unused = GroupMember.of(client, group)
-                    .declare(filters)
+            var unused = consumer.declare(filters)
+                    .handle((done, thrown) -> {
+                        report(client, settings, "", thrown);
+                        return consumer;
+                    })
+                    .thenCompose(RoutedTopics.of(client)::consumeWith)
                     .whenComplete((done, thrown) -> subscribed.complete(true));
             long waitMs = Math.max(
                     MIN_SUBSCRIBE_WAIT_MS,
@@ -108,6 +121,35 @@ final class ClientHandlers {
                 client.role(SettingsUpdates.class, SettingsUpdates::new).send(settings);
             });
         });
+    }
+
+    /**
+     * The valid subscriptions. Clients hide why their settings were refused, but a simple consumer's receive throws with the reason.
+     * A push consumer hides that too, so it must not start if it has no valid subscription.
+     */
+    private static Map<String, String> filters(Client client, Settings settings) {
+        Map<String, String> filters = new HashMap<>();
+        int left = settings.getSubscription().getSubscriptionsCount();
+        for (SubscriptionEntry entry : settings.getSubscription().getSubscriptionsList()) {
+            String topic = Names.topic(entry.getTopic());
+            try {
+                String filter = Names.filter(entry.getExpression());
+                LeaseConsumer.checkFilter(Sources.subscribed(client.image(), topic), filter);
+                filters.put(topic, filter);
+            } catch (StatusException | CallFailedException invalid) {
+                if (--left == 0 && settings.getClientType() == ClientType.PUSH_CONSUMER) {
+                    throw invalid;
+                }
+                report(client, settings, topic, invalid);
+            }
+        }
+        return filters;
+    }
+
+    private static void report(Client client, Settings settings, String topic, @Nullable Throwable thrown) {
+        if (thrown != null) {
+            RefusalReports.report(client, settings.getSubscription().getGroup().getName(), topic, thrown);
+        }
     }
 
     /** Sends a consumer its settings again when its group's have changed. */

@@ -76,7 +76,7 @@ final class LeaseDecider {
         List<Run> held = new ArrayList<>();
         List<OffsetRange> done = new ArrayList<>();
         for (AckRun run : request.getRunsList()) {
-            results.add(ack(group, run, filtered, held, done, pipeline.time(nowMs)));
+            results.add(ack(group, run, filtered, request.getExact(), held, done, pipeline.time(nowMs)));
         }
         failures.suspects().clear(group.number(), held);
         once(held).forEach(part -> add(part.first(), part.count(), done));
@@ -165,7 +165,13 @@ final class LeaseDecider {
     }
 
     private int ack(
-            ConsumerGroup group, AckRun run, boolean filtered, List<Run> held, List<OffsetRange> done, long timeMs) {
+            ConsumerGroup group,
+            AckRun run,
+            boolean filtered,
+            boolean exact,
+            List<Run> held,
+            List<OffsetRange> done,
+            long timeMs) {
         LeaseScope claim = claim(group, run);
         if (claim == null) {
             return ErrorCode.LEASE_EXPIRED.id();
@@ -173,7 +179,9 @@ final class LeaseDecider {
         boolean foreign = claim.foreign();
         held.addAll(claim.held());
         for (OffsetRange lost : claim.lost()) {
-            if (lost.end() - group.cursor()
+            if (exact) {
+                foreign = true; // the id may as well be of another group's lease, or of a dead letter's
+            } else if (lost.end() - group.cursor()
                     > pipeline.limits().maxOutstandingMessages()
                             - (long) group.outstanding().residentMessages()) {
                 foreign = true; // no leader leases so far ahead, and all that is skipped has to be looked at

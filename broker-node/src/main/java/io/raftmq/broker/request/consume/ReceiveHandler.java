@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -9,6 +10,7 @@ import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.request.common.Waits;
+import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
@@ -43,7 +45,6 @@ final class ReceiveHandler implements ApiHandler {
         ReceiveRequest request = asked.toBuilder()
                 .setMaxBytes(Waits.bytes(asked.getMaxBytes()))
                 .setGroup(GroupNames.inPartition(asked.getGroup(), asked.getDeadLettersOf()))
-                .setStart(start(asked))
                 .build();
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null && asked.getCancel()) {
@@ -66,8 +67,16 @@ final class ReceiveHandler implements ApiHandler {
                 if (!leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
                     return;
                 }
-                ReceivePoll poll =
-                        new ReceivePoll(call, partition, counters, request, filter, filters, deadline, flow, cancelled);
+                ReceivePoll poll = new ReceivePoll(
+                        call,
+                        partition,
+                        counters,
+                        withStart(request, leader),
+                        filter,
+                        filters,
+                        deadline,
+                        flow,
+                        cancelled);
                 if (sifts || request.getMaxWaitMs() > 0) {
                     leader.attemptOrPark(poll);
                 } else {
@@ -77,14 +86,14 @@ final class ReceiveHandler implements ApiHandler {
         }
     }
 
-    /** Who wants only what is new wants all of a partition that is new itself. */
-    private StartFrom start(ReceiveRequest asked) {
-        if (asked.getStart() != StartFrom.START_LATEST) {
-            return asked.getStart();
-        }
-        if (partitions.isAwaited(asked.getGroup(), asked.getTopicUid(), asked.getPartition())) {
-            return StartFrom.START_EARLIEST;
-        }
-        return asked.getStartTimeMs() > 0 ? StartFrom.START_TIME : StartFrom.START_LATEST;
+    private ReceiveRequest withStart(ReceiveRequest request, LeaderContext leader) {
+        StartFrom start = GroupStart.of(request)
+                .in(
+                        partitions.isAwaited(request.getGroup(), request.getTopicUid(), request.getPartition()),
+                        leader.machine().logStartOffset(),
+                        leader.machine().retainedBytes());
+        return start == request.getStart()
+                ? request
+                : request.toBuilder().setStart(start).build();
     }
 }

@@ -109,7 +109,7 @@ final class ReceivePoll implements Poll {
         Allowance allowed = flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
         throttled = allowed.waitMs() > 0;
         if (cancelled.contains(request.getCancelId()) || (throttled && last)) {
-            call.answer(ReceiveResponse.getDefaultInstance());
+            call.answer(ReceiveResponse.newBuilder().setThrottled(throttled).build());
             return Attempt.ANSWERED;
         }
         if (throttled) {

@@ -1,13 +1,10 @@
 package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.filter.BadFilterException;
-import io.raftmq.broker.filter.Filter;
-import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.SubscribedFilters;
+import io.raftmq.broker.filter.SubscriptionCheck;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -33,18 +30,9 @@ final class SubscribeHandler implements ApiHandler {
                 subscription.setFilter(
                         SubscribedFilters.spelling(group, subscription.getTopic(), subscription.getFilter()));
             }
-            try {
-                if (FilterCache.get(subscription.getFilter()) != Filter.ALL
-                        && SystemTopic.DLQ.matches(subscription.getTopic())) {
-                    call.fail(
-                            ErrorCode.BAD_FILTER,
-                            subscription.getTopic()
-                                    + " is a dead letter queue, which cannot be filtered: subscribe to it without a filter");
-                    return;
-                }
-            } catch (BadFilterException e) {
-                call.fail(
-                        ErrorCode.BAD_FILTER, "the filter of topic " + subscription.getTopic() + ": " + e.getMessage());
+            String problem = SubscriptionCheck.problem(subscription.getTopic(), subscription.getFilter());
+            if (problem != null) {
+                call.fail(ErrorCode.BAD_FILTER, problem);
                 return;
             }
         }

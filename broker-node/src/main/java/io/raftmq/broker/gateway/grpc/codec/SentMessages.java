@@ -53,7 +53,7 @@ public final class SentMessages {
                 properties(message),
                 0,
                 emptyToNull(system.getBornHost()),
-                deliverAt > nowMs ? deliverAt : MessageRecord.UNSET,
+                deliverAt > 0 && !half ? deliverAt : MessageRecord.UNSET,
                 0,
                 Math.min(system.getPriority(), MessageTraits.MAX_PRIORITY),
                 null,

@@ -54,15 +54,6 @@ public final class Statuses {
         return first;
     }
 
-    /** Whether a native call failed only because its partition or the metadata group has no leader at the moment. */
-    public static boolean isUnavailable(Throwable thrown) {
-        ErrorCode code = Futures.code(thrown);
-        return code == ErrorCode.NOT_LEADER
-                || code == ErrorCode.NOT_META_LEADER
-                || code == ErrorCode.NOT_READY
-                || code == ErrorCode.TIMED_OUT;
-    }
-
     private static Code code(ErrorCode code) {
         return switch (code) {
             case UNAUTHENTICATED -> Code.UNAUTHORIZED;

@@ -1,6 +1,9 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.lease.LeaseCalls;
+import io.raftmq.broker.gateway.common.lease.Source;
+import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
@@ -21,8 +24,9 @@ import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
-import io.raftmq.client.wire.proto.AckRun;
+import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +34,6 @@ import java.util.concurrent.CompletableFuture;
 /** The consumers' methods. */
 public final class ConsumeHandlers {
     private static final int MAX_ACKS = 1_000;
-    private static final Status EXPIRED = Statuses.of(
-            Code.INVALID_RECEIPT_HANDLE,
-            "the receipt handle has expired: the message has been delivered again, or will be");
 
     private ConsumeHandlers() {}
 
@@ -49,11 +50,24 @@ public final class ConsumeHandlers {
 
     private static CompletableFuture<?> receive(Rpc rpc, ReceiveMessageRequest request) {
         Client client = rpc.client();
-        ReceiveTerms terms = ReceiveTerms.of(request, rpc.remainingMs(Long.MAX_VALUE));
-        return client.requireGroup(terms.group())
-                .thenCompose(
-                        allowed -> Topics.requireReceive(client, terms.topic().getName()))
-                .thenRun(() -> new Receive(rpc, GroupMember.of(client, terms.group()), terms).start());
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(same -> {
+                    ReceiveTerms terms = ReceiveTerms.of(request, rpc.remainingMs(Long.MAX_VALUE));
+                    return client.requireGroup(terms.group())
+                            .thenCompose(allowed ->
+                                    Topics.requireReceive(client, terms.topic().getName()))
+                            .thenCompose(allowed ->
+                                    new ReceiveCall(rpc, GroupMember.of(client, terms.group()), terms).run());
+                })
+                .whenComplete((done, thrown) -> {
+                    if (thrown != null && request.getAutoRenew()) {
+                        RefusalReports.report(
+                                client,
+                                request.getGroup().getName(),
+                                request.getMessageQueue().getTopic().getName(),
+                                thrown);
+                    }
+                });
     }
 
     private static CompletableFuture<AckMessageResponse> ack(Rpc rpc, AckMessageRequest request) {
@@ -142,17 +156,32 @@ public final class ConsumeHandlers {
     /** The partition's leader checks that the user may receive from the handle's topic. */
     private static CompletableFuture<Status> change(
             GroupMember member, String topic, Handle handle, LeaseCalls.Kind kind, int invisibleMs) {
-        Source source = new Source(
-                handle.topicUid(),
-                handle.partition(),
-                Topics.deadLettersOf(member.client().image(), topic));
-        AckRun run = AckRun.newBuilder()
-                .setFirstOffset(handle.position())
-                .setCount(1)
-                .setLeaseId(handle.token())
-                .build();
-        return member.leases()
-                .submit(source, kind, invisibleMs, run)
-                .handle((done, thrown) -> thrown != null ? Statuses.of(thrown) : done ? Statuses.OK : EXPIRED);
+        MetadataImage image = member.client().image();
+        Source source = new Source(handle.topicUid(), handle.partition(), Sources.deadLettersOf(image, topic));
+        // A handle does not say whether it is a dead letter's, so only the request's topic tells them apart.
+        boolean exact = kind == LeaseCalls.Kind.ACK && Sources.readsDeadLetters(image, member.group());
+        return member.consumer()
+                .settle(
+                        source,
+                        handle.position(),
+                        handle.token(),
+                        exact ? LeaseCalls.Kind.ACK_EXACT : kind,
+                        invisibleMs)
+                .handle((done, thrown) -> {
+                    if (thrown == null && done) {
+                        return Statuses.OK;
+                    }
+                    Throwable why = thrown == null || LeaseCalls.isGone(thrown) ? expired() : thrown;
+                    if (handle.kind() == Handle.Kind.PUSH_RECEIPT) {
+                        RefusalReports.report(member.client(), member.group(), topic, why);
+                    }
+                    return Statuses.of(why);
+                });
+    }
+
+    private static StatusException expired() {
+        return new StatusException(
+                Code.INVALID_RECEIPT_HANDLE,
+                "the receipt handle has expired: the message has been delivered again, or will be");
     }
 }

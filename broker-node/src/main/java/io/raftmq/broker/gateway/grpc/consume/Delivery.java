@@ -1,7 +1,7 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
-import io.raftmq.broker.api.Response;
-import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.common.lease.Leased;
+import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
@@ -10,14 +10,10 @@ import io.raftmq.broker.gateway.grpc.proto.DeadLetterQueue;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.client.wire.proto.Lease;
-import io.raftmq.client.wire.proto.ReceiveResponse;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * The response to a receive that leased messages.
@@ -31,23 +27,14 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
     private static final Comparator<ReceiveMessageResponse> BY_PRIORITY = Comparator.comparingInt(
             each -> -each.getMessage().getSystemProperties().getPriority());
 
-    /** @param sourceTopic the name of the topic that holds the messages, which differs from the requested one for dead letters */
-    static Delivery of(ReceiveTerms terms, Source source, String sourceTopic, Response<ReceiveResponse> response) {
-        List<Lease> leases = response.header().getLeasesList();
-        NavigableMap<Long, Integer> byFirstOffset = new TreeMap<>();
-        for (int i = 0; i < leases.size(); i++) {
-            byFirstOffset.put(leases.get(i).getFirstOffset(), i);
-        }
+    static Delivery of(ReceiveTerms terms, Leased leased) {
+        Source source = leased.source();
         DeliveredMessages messages = new DeliveredMessages(terms.topic(), source.topicUid(), source.partition());
         Handle.Kind kind = terms.isPush() ? Handle.Kind.PUSH_RECEIPT : Handle.Kind.SIMPLE_RECEIPT;
         Delivery delivery = new Delivery(new ArrayList<>(), new BitSet());
         List<ReceiveMessageResponse> responses = new ArrayList<>();
-        StoredRecord.decode(response.header().getBatchesList(), response.payload(), stored -> {
-            Map.Entry<Long, Integer> index = byFirstOffset.floorEntry(stored.offset());
-            Lease lease = index == null ? null : leases.get(index.getValue());
-            if (index == null || lease == null || stored.offset() >= lease.getFirstOffset() + lease.getCount()) {
-                return true;
-            }
+        leased.decode((stored, index) -> {
+            Lease lease = leased.leases().get(index);
             SystemProperties.Builder system = messages.describe(stored)
                     .setDeliveryAttempt(lease.getAttempt())
                     .setReceiptHandle(
@@ -58,15 +45,14 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
             }
             if (!source.deadLettersOf().isEmpty()) {
                 system.setDeadLetterQueue(
-                        DeadLetterQueue.newBuilder().setTopic(sourceTopic).setMessageId(system.getMessageId()));
+                        DeadLetterQueue.newBuilder().setTopic(leased.topic()).setMessageId(system.getMessageId()));
             }
             if (system.hasMessageGroup()) {
-                delivery.lanes.set(index.getValue());
+                delivery.lanes.set(index);
             }
             responses.add(ReceiveMessageResponse.newBuilder()
                     .setMessage(messages.message(stored.message(), system))
                     .build());
-            return true;
         });
         delivery.frames.add(OK);
         responses.sort(BY_PRIORITY);

@@ -1,35 +1,42 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
-import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.api.GroupStart;
+import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
+import io.raftmq.broker.gateway.common.lease.Profile;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.client.wire.proto.LeaseTerms;
+import io.raftmq.client.wire.proto.StartFrom;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /** What the gateway keeps for a consumer. Owned by the client's event loop. */
 public final class GroupMember implements Client.Role {
-    private static final int MAX_FEEDS = 1_000;
+    /** RocketMQ's 16 retries follow a first delivery. */
+    private static final int ROCKETMQ_ATTEMPTS = 17;
+
+    private static final int MAX_BYTES = 1 << 20;
+
+    private record Queue(String topic, int stripe) {}
+
+    private record Attempt(String id, Runnable handBack) {}
 
     private final Client client;
     private final String group;
-    private final Membership membership;
-    private final LeaseCalls leases;
-    private final AutoRenewal renewal;
-    private final Map<String, Feed> feeds = new HashMap<>();
-    private final Set<Receive> receives = new HashSet<>();
+    private final LeaseConsumer consumer;
+    /** The last receive of each queue that delivered messages. */
+    private final Map<Queue, Attempt> attempts = new HashMap<>();
 
     private GroupMember(Client client, String group) {
         this.client = client;
         this.group = group;
-        this.membership = new Membership(client, group);
-        this.leases = new LeaseCalls(client, group);
-        this.renewal = new AutoRenewal(leases);
+        GroupStart start = new GroupStart(
+                StartFrom.START_LATEST, 0, !client.node().config().rocketMq().grpcStartsAtLatest());
+        this.consumer = new LeaseConsumer(
+                client,
+                group,
+                new Profile(start, LeaseTerms.TERMS_NO_RETRY_DELAY, MAX_BYTES, ROCKETMQ_ATTEMPTS, false));
         client.showGroup(group);
     }
 
@@ -44,53 +51,34 @@ public final class GroupMember implements Client.Role {
         return member;
     }
 
-    /**
-     * Completes when the group is subscribed and has a position in each partition.
-     *
-     * @param filters by the client's topic names
-     */
-    public CompletableFuture<?> declare(Map<String, String> filters) {
-        Map<String, String> subscriptions = new HashMap<>();
-        filters.forEach((topic, filter) -> subscriptions.put(feed(topic).subscribedName(), filter));
-        return membership
-                .declare(subscriptions)
-                .thenCompose(subscribed -> FanOut.each(List.copyOf(filters.keySet()), client.loop(), topic -> {
-                    Feed feed = feed(topic);
-                    return feed.startGroup(
-                            group,
-                            membership.version(feed.subscribedName(), Objects.requireNonNull(filters.get(topic))));
-                }));
-    }
-
-    /** The consumer has shut down. */
-    public CompletableFuture<?> leave() {
-        renewal.handBackAll();
-        return membership.leave();
+    public LeaseConsumer consumer() {
+        return consumer;
     }
 
     @Override
     public void tick() {
-        membership.tick();
-        renewal.tick(Membership.nowMs());
+        consumer.tick();
     }
 
-    /** Leases are left to run out: the consumer may still be working, and ack through another node. */
     @Override
     public void close() {
-        List.copyOf(receives).forEach(Receive::endEmpty);
+        consumer.close();
     }
 
-    Feed feed(String topic) {
-        Feed feed = feeds.get(topic);
-        if (feed == null) {
-            if (feeds.size() >= MAX_FEEDS) {
-                throw new StatusException(
-                        Code.BAD_REQUEST, "a consumer subscribes to at most " + MAX_FEEDS + " topics");
-            }
-            feed = new Feed(client, topic);
-            feeds.put(topic, feed);
+    void delivered(ReceiveTerms terms, Runnable handBack) {
+        if (client.isJava() && !terms.attemptId().isEmpty()) {
+            attempts.put(new Queue(terms.topic().getName(), terms.stripe()), new Attempt(terms.attemptId(), handBack));
         }
-        return feed;
+    }
+
+    /** Java's client repeats the id if its last call timed out, and so has not got those messages. */
+    void handBackIfRepeated(ReceiveTerms terms) {
+        Queue queue = new Queue(terms.topic().getName(), terms.stripe());
+        Attempt last = attempts.get(queue);
+        if (last != null && last.id.equals(terms.attemptId())) {
+            attempts.remove(queue);
+            last.handBack.run();
+        }
     }
 
     Client client() {
@@ -99,22 +87,5 @@ public final class GroupMember implements Client.Role {
 
     String group() {
         return group;
-    }
-
-    Membership membership() {
-        return membership;
-    }
-
-    LeaseCalls leases() {
-        return leases;
-    }
-
-    AutoRenewal renewal() {
-        return renewal;
-    }
-
-    /** The receives that have not ended. */
-    Set<Receive> receives() {
-        return receives;
     }
 }

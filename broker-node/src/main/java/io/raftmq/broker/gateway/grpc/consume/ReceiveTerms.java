@@ -1,17 +1,18 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
+import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
-import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
+import java.util.Map;
 
 /**
  * A checked ReceiveMessage request.
  *
- * @param stripe the queue of a push consumer, or {@link Feed#ALL}
+ * @param stripe the queue of a push consumer, or {@link Demand#ALL}
  * @param invisibleMs of a simple consumer
  */
 record ReceiveTerms(
@@ -36,6 +37,8 @@ record ReceiveTerms(
     /** The response must arrive before the call's deadline, which some clients set to the polling time itself. */
     private static final long MARGIN_MS = 500;
 
+    private static final long MAX_GRACE_MS = 5_000;
+
     /** @param deadlineMs the time left until the client gives up */
     static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs) {
         Resource topic = request.getMessageQueue().getTopic();
@@ -58,7 +61,7 @@ record ReceiveTerms(
                 Names.echo(topic),
                 group,
                 Names.filter(request.getFilterExpression()),
-                push ? Math.floorMod(request.getMessageQueue().getId(), RouteHandlers.STRIPES) : Feed.ALL,
+                push ? Math.floorMod(request.getMessageQueue().getId(), Demand.STRIPES) : Demand.ALL,
                 Math.min(MAX_BATCH, request.getBatchSize()),
                 push ? 0 : invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), MIN_INVISIBLE_MS),
                 Math.max(0, Math.min(Math.min(waitMs, MAX_WAIT_MS), deadlineMs - MARGIN_MS)),
@@ -74,7 +77,20 @@ record ReceiveTerms(
         return (int) ms;
     }
 
+    /** A push consumer's threads would process the messages of a message group side by side, so it gets one at a time. */
+    Demand demand(long deadlineMs) {
+        long graceMs = Math.max(0, Math.min(MAX_GRACE_MS, deadlineMs - MARGIN_MS - waitMs));
+        return new Demand(
+                Map.of(topic.getName(), filter),
+                stripe,
+                batchSize,
+                isPush() ? 1 : batchSize,
+                isPush() ? Demand.RENEWED : invisibleMs,
+                waitMs,
+                graceMs);
+    }
+
     boolean isPush() {
-        return stripe != Feed.ALL;
+        return stripe != Demand.ALL;
     }
 }

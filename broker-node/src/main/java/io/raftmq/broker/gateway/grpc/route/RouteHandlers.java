@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.grpc.route;
 
+import io.raftmq.broker.gateway.common.lease.Demand;
+import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
@@ -30,9 +32,6 @@ import java.util.concurrent.CompletableFuture;
  * Each queue lists them in another rotation, which spreads the load and lets a client fail over without a new route.
  */
 public final class RouteHandlers {
-    /** A push consumer's queue {@code n} stands for the partitions whose number modulo this is {@code n}. */
-    public static final int STRIPES = 8;
-
     /** A producer tries a send on up to three broker names. */
     private static final int MIN_QUEUES = 3;
 
@@ -52,16 +51,22 @@ public final class RouteHandlers {
     private static CompletableFuture<QueryRouteResponse> route(Rpc rpc, QueryRouteRequest request) {
         String topic = Names.topic(request.getTopic());
         int addresses = countAddresses(request.getEndpoints());
-        return Topics.requireVisible(rpc.client(), topic).thenApply(visible -> {
-            QueryRouteResponse.Builder route = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
-            for (int id = 0; id < MIN_QUEUES || id % addresses != 0; id++) {
-                route.addMessageQueues(queue(request.getTopic(), id, request.getEndpoints(), id));
-            }
-            return route.build();
-        });
+        return Topics.requireVisible(rpc.client(), topic)
+                .thenCompose(visible -> RoutedTopics.of(rpc.client()).add(topic))
+                .thenApply(added -> {
+                    QueryRouteResponse.Builder route =
+                            QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+                    for (int id = 0; id < MIN_QUEUES || id % addresses != 0; id++) {
+                        route.addMessageQueues(queue(request.getTopic(), id, request.getEndpoints(), id));
+                    }
+                    return route.build();
+                });
     }
 
-    /** Every member gets every queue: leases share the messages out. */
+    /**
+     * Every member gets every queue: leases share the messages out. A member's queues have the same rotation, so that one connection
+     * sees all that waits for its listener.
+     */
     private static CompletableFuture<QueryAssignmentResponse> assignment(Rpc rpc, QueryAssignmentRequest request) {
         Client client = rpc.client();
         String topic = Names.topic(request.getTopic());
@@ -70,15 +75,15 @@ public final class RouteHandlers {
         return client.requireGroup(group)
                 .thenCompose(allowed -> Topics.requireReceive(client, topic))
                 .thenApply(allowed -> {
-                    int partitions = Topics.behind(client.image(), topic).stream()
+                    int partitions = Sources.behind(client.image(), topic).stream()
                             .mapToInt(Topic::partitions)
                             .max()
                             .orElse(client.image().settings().defaultPartitions());
                     QueryAssignmentResponse.Builder response =
                             QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-                    for (int id = 0; id < Math.min(STRIPES, partitions); id++) {
+                    for (int id = 0; id < Math.min(Demand.STRIPES, partitions); id++) {
                         response.addAssignments(Assignment.newBuilder()
-                                .setMessageQueue(queue(request.getTopic(), id, request.getEndpoints(), first + id)));
+                                .setMessageQueue(queue(request.getTopic(), id, request.getEndpoints(), first)));
                     }
                     return response.build();
                 });

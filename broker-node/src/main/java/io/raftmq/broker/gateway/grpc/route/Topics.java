@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.grpc.route;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
@@ -10,44 +11,15 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
-import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /** Finds topics for a client, after checking its permission. Results complete on the client's event loop. */
 public final class Topics {
     private Topics() {}
-
-    /** The group whose dead letters a name stands for; empty for any other name, and for a classic group, which has a real topic. */
-    public static String deadLettersOf(MetadataImage image, String name) {
-        if (!SystemTopic.DLQ.matches(name)) {
-            return "";
-        }
-        String group = SystemTopic.DLQ.group(name);
-        return image.group(group).filter(ConsumerGroup::classic).isPresent() ? "" : group;
-    }
-
-    /** The name in a subscription. */
-    public static String subscribed(MetadataImage image, String name) {
-        return deadLettersOf(image, name).isEmpty() ? TopicNames.toNative(name) : name;
-    }
-
-    /** The existing topics that a receive of that name reads: one, or for dead letters all of their group's. */
-    public static List<Topic> behind(MetadataImage image, String name) {
-        String group = deadLettersOf(image, name);
-        Collection<String> names = group.isEmpty()
-                ? List.of(TopicNames.toNative(name))
-                : image.group(group)
-                        .map(known -> known.subscriptions().keySet())
-                        .orElse(Set.of());
-        return names.stream().flatMap(each -> image.topic(each).stream()).toList();
-    }
 
     /** For a route. */
     static CompletableFuture<?> requireVisible(Client client, String name) {
@@ -61,7 +33,7 @@ public final class Topics {
     /** A topic that the first send will create counts as existing, so that clients can start before that. */
     private static CompletableFuture<?> requireReadable(
             Client client, String name, BiPredicate<Rights, String> permission, String action, String flag) {
-        String group = deadLettersOf(client.image(), name);
+        String group = Sources.deadLettersOf(client.image(), name);
         if (!group.isEmpty()) {
             return client.requireGroup(group);
         }

@@ -148,7 +148,7 @@ final class SendHandler {
     private static boolean mayRetry(Rpc rpc, Throwable thrown) {
         return Futures.cause(thrown) instanceof CallFailedException failed
                 && !failed.outcomeUnknown()
-                && Statuses.isUnavailable(failed)
+                && Futures.isUnavailable(failed)
                 && rpc.isOpen()
                 && rpc.remainingMs(MIN_RETRY_MS) >= MIN_RETRY_MS;
     }

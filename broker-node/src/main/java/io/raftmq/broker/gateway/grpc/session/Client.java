@@ -4,23 +4,20 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
-import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.lease.LeaseClient;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClientInfo;
-import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -30,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * One client on one connection. A client with several connections has one of these for each, and they share nothing, because
  * the connections may as well end on different nodes. Owned by the connection's event loop.
  */
-public final class Client {
+public final class Client implements LeaseClient {
     private static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
     /** Three heartbeats of the slowest client. */
     private static final int IDLE_SECONDS = 90;
@@ -49,6 +46,9 @@ public final class Client {
     private boolean terminated;
     private int idleSeconds;
 
+    /** Read by other connections. */
+    volatile DuplicateIds.@Nullable Declared declared;
+
     /** What a handler keeps for a client. */
     public interface Role {
         /** Called once a second. */
@@ -66,6 +66,7 @@ public final class Client {
         this.caller = newCaller(() -> true);
     }
 
+    @Override
     public String id() {
         return id;
     }
@@ -79,10 +80,12 @@ public final class Client {
     }
 
     /** From any thread. */
+    @Override
     public boolean isOpen() {
         return open;
     }
 
+    @Override
     public EventLoop loop() {
         return connection.loop();
     }
@@ -91,8 +94,9 @@ public final class Client {
         return connection.server();
     }
 
-    public MetadataImage image() {
-        return server().node().api().image();
+    @Override
+    public GatewayServices node() {
+        return server().node();
     }
 
     public <R extends Role> R role(Class<R> type, Function<Client, R> create) {
@@ -132,12 +136,12 @@ public final class Client {
         group = name;
     }
 
-    /** A native request as this client. It is carried out even if the client disconnects. */
+    @Override
     public <T> CompletableFuture<Response<T>> call(Request<T> request) {
         return server().node().api().call(caller, request);
     }
 
-    /** A native long poll, which is dropped once it is no longer {@code wanted}. That is asked from other threads. */
+    @Override
     public <T> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
         return server().node().api().call(newCaller(() -> open && wanted.getAsBoolean()), request);
     }
@@ -181,27 +185,6 @@ public final class Client {
         }
         Rights rights = caller.session().rights(image());
         return rights != null && permission.test(rights, name);
-    }
-
-    /** Completes on the event loop once this node's metadata is as new as the metadata leader's. */
-    public CompletableFuture<MetadataImage> catchUp() {
-        return server().node()
-                .access()
-                .newest()
-                .handleAsync(
-                        (image, thrown) -> {
-                            if (thrown != null) {
-                                throw new CallFailedException(
-                                        ErrorCode.NOT_META_LEADER,
-                                        "this node cannot confirm its metadata with the metadata leader; retry later");
-                            }
-                            return image;
-                        },
-                        loop());
-    }
-
-    public ScheduledFuture<?> later(long ms, Runnable task) {
-        return loop().schedule(task, ms, TimeUnit.MILLISECONDS);
     }
 
     /** From any thread. */

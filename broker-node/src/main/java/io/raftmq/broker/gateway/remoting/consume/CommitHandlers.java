@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -11,6 +12,9 @@ import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
+import io.raftmq.client.wire.proto.ListOffsetsResponse;
+import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +26,11 @@ final class CommitHandlers {
     private static final int QUERY_CONSUMER_OFFSET = 14;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int CLIENT_TIMEOUT_MS = 5_000;
-    private static final long YOUNG_BYTES = 1L << 30;
 
     /** Longer than a client waits for a query: old clients take any error response for "no offset", and skip to the end. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final SubscriptionTimes subscribed = new SubscriptionTimes();
     private final GatewayContext context;
     private final QueueCalls queues;
     private final GroupReporter reporter;
@@ -48,6 +52,9 @@ final class CommitHandlers {
     }
 
     void register(CommandTable table) {
+        context.clients()
+                .onGroupChange(group ->
+                        subscribed.update(group, context.clients().members(group), System.currentTimeMillis()));
         table.register(
                 QUERY_CONSUMER_OFFSET, exchange -> ofGroup(exchange, (group, topic) -> query(exchange, group, topic)));
         table.register(
@@ -69,13 +76,8 @@ final class CommitHandlers {
                 .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request, TIMEOUT))
                 .thenCompose(queue -> queue.getOffset() >= 0
                         ? CompletableFuture.completedFuture(queue.getOffset())
-                        : awaitMember(exchange, group).thenApply(done -> {
-                            if (startsAtBeginning(exchange, group, topic, partition, queue)) {
-                                return queue.getLogStartOffset();
-                            }
-                            throw new RefusedException(
-                                    ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
-                        }));
+                        : awaitMember(exchange, group)
+                                .thenCompose(done -> start(exchange, group, topic, partition, queue)));
     }
 
     /** A client begins to rebalance after its first heartbeat, which another node may have received. */
@@ -96,33 +98,41 @@ final class CommitHandlers {
                 : context.clients().member(group, client);
     }
 
-    /**
-     * Whether a group without an offset reads the whole queue even if it asks for the end. RocketMQ does that for young queues,
-     * and applications rely on it to get the first messages of a new topic.
-     */
-    private boolean startsAtBeginning(
+    /** Where a group without an offset starts. After QUERY_NOT_FOUND the client decides by its own settings. */
+    private CompletableFuture<Long> start(
             Exchange exchange, String group, Topic topic, int partition, ClassicQueueResponse queue) {
-        if (exchange.request().text("setZeroIfNotFound", "").equals("false")) {
-            return false;
-        }
         Member member = member(exchange, group);
-        if (member != null && SystemTopic.RETRY.matches(topic.name())) {
-            return true;
+        String from = member == null ? "" : member.consumer().getConsumeFrom();
+        boolean retries = member != null && SystemTopic.RETRY.matches(topic.name());
+        if (exchange.request().text("setZeroIfNotFound", "").equals("false")
+                || (!retries && from.equals("CONSUME_FROM_TIMESTAMP"))) {
+            throw noOffset();
         }
-        if (member != null && member.consumer().getConsumeFrom().equals("CONSUME_FROM_TIMESTAMP")) {
-            return false;
-        }
-        // A push consumer would ask for the end next, and miss a message that arrives in between.
-        if (member != null
-                && GroupAccess.isPush(member)
-                && (queue.getEndOffset() == 0
-                        || exchange.image()
-                                .group(group)
-                                .filter(known -> known.awaited(topic, partition))
-                                .isPresent())) {
-            return true;
-        }
-        return queue.getEndOffset() > 0 && queue.getLogStartOffset() == 0 && queue.getRetainedBytes() < YOUNG_BYTES;
+        // A push consumer would ask for the end next, and miss what has arrived since it started.
+        boolean push = member != null && GroupAccess.isPush(member);
+        boolean awaited = push
+                && exchange.image()
+                        .group(group)
+                        .filter(known -> known.awaited(topic, partition))
+                        .isPresent();
+        GroupStart start = new GroupStart(
+                retries ? StartFrom.START_EARLIEST : StartFrom.START_LATEST,
+                push && from.equals("CONSUME_FROM_LAST_OFFSET")
+                        ? subscribed.of(group, exchange.request().text("topic"))
+                        : 0,
+                push || queue.getEndOffset() > 0);
+        return switch (start.in(awaited, queue.getLogStartOffset(), queue.getRetainedBytes())) {
+            case START_EARLIEST -> CompletableFuture.completedFuture(queue.getLogStartOffset());
+            case START_TIME ->
+                OffsetHandlers.list(
+                                exchange, topic, ListOffsetsRequest.newBuilder().setTimeMs(start.timeMs()))
+                        .thenApply(ListOffsetsResponse::getOffset);
+            case START_LATEST, UNRECOGNIZED -> throw noOffset();
+        };
+    }
+
+    private static RefusedException noOffset() {
+        return new RefusedException(ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
     }
 
     private CompletableFuture<Long> commit(Exchange exchange, String group, Topic topic) {

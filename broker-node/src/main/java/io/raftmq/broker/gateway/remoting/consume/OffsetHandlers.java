@@ -97,8 +97,7 @@ final class OffsetHandlers {
         return list(exchange, topic, ListOffsetsRequest.newBuilder().setLatest(true));
     }
 
-    private static CompletableFuture<ListOffsetsResponse> list(
-            Exchange exchange, Topic topic, ListOffsetsRequest.Builder at) {
+    static CompletableFuture<ListOffsetsResponse> list(Exchange exchange, Topic topic, ListOffsetsRequest.Builder at) {
         at.setTopicUid(topic.uid()).setPartition(exchange.request().integer("queueId"));
         return exchange.call(Request.of(ApiKey.LIST_OFFSETS, at.build(), ListOffsetsResponse.parser())
                         .asRepeatable())

@@ -46,7 +46,7 @@ class SimpleConsumerTest {
     }
 
     @Test
-    void aNewGroupStartsAtTheEndAndGetsWhatPassesItsFilter() throws Exception {
+    void aNewGroupReadsAYoungTopicFromItsStartAndGetsWhatPassesItsFilter() throws Exception {
         Producer producer = fixture.partitions(1).producer();
         producer.send(fixture.message("old").setTag("a").addProperty("n", "9").build());
         SimpleConsumer byTag = fixture.simple(fixture.group, fixture.topic, new FilterExpression("a||c"));
@@ -59,8 +59,8 @@ class SimpleConsumerTest {
                     fixture.message(tag).setTag(tag).addProperty("n", "" + ++n).build());
         }
 
-        assertThat(bodies(receive(byTag, 2, LONG))).containsExactly("a", "c");
-        assertThat(bodies(receive(bySql, 2, LONG))).containsExactly("b", "c");
+        assertThat(bodies(receive(byTag, 3, LONG))).containsExactly("old", "a", "c");
+        assertThat(bodies(receive(bySql, 3, LONG))).containsExactly("old", "b", "c");
     }
 
     @Test

@@ -1,8 +1,7 @@
-package io.raftmq.broker.gateway.grpc.consume;
+package io.raftmq.broker.gateway.common.lease;
 
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
-import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AckRequest;
@@ -22,16 +21,18 @@ import java.util.concurrent.CompletableFuture;
  * A consumer's acks and other changes of leases. Each partition has one request of a kind in flight, and what arrives meanwhile
  * joins the next one, so a Raft entry carries many acks. Owned by the client's event loop.
  */
-final class LeaseCalls {
+public final class LeaseCalls {
     private static final int MAX_RUNS = 1_000;
 
-    private final Client client;
+    private final LeaseClient client;
     private final String group;
     /** A key is present while its request is in flight or about to leave. */
     private final Map<Key, ArrayDeque<Pending>> waiting = new HashMap<>();
 
-    enum Kind {
+    public enum Kind {
         ACK,
+        /** For a receipt that might be of another group or source: it settles only a lease that the partition has recorded. */
+        ACK_EXACT,
         /** A new invisible time; 0 hands the messages back without counting an attempt. */
         RENEW,
         /** As RENEW, but it fails only if no message of the run is leased any more. */
@@ -41,18 +42,18 @@ final class LeaseCalls {
         DEAD_LETTER
     }
 
-    private record Key(Source source, Kind kind, int invisibleMs) {}
+    private record Key(Source source, Kind kind, int invisibleMs, String note) {}
 
     private record Pending(AckRun run, CompletableFuture<Boolean> done) {}
 
-    LeaseCalls(Client client, String group) {
+    public LeaseCalls(LeaseClient client, String group) {
         this.client = client;
         this.group = group;
     }
 
     /** Completes once the change is committed; with false if the lease is no longer valid. */
-    CompletableFuture<Boolean> submit(Source source, Kind kind, int invisibleMs, AckRun run) {
-        Key key = new Key(source, kind, invisibleMs);
+    public CompletableFuture<Boolean> submit(Source source, Kind kind, int invisibleMs, String note, AckRun run) {
+        Key key = new Key(source, kind, invisibleMs, note);
         ArrayDeque<Pending> queue = waiting.get(key);
         if (queue == null) {
             ArrayDeque<Pending> created = new ArrayDeque<>();
@@ -69,8 +70,16 @@ final class LeaseCalls {
     /** Makes messages that the consumer did not get visible again. If that fails, their leases run out. */
     void handBack(Source source, List<Lease> leases) {
         for (Lease lease : leases) {
-            var unused = submit(source, Kind.RENEW, 0, runOf(lease));
+            var unused = submit(source, Kind.RENEW, 0, "", runOf(lease));
         }
+    }
+
+    public static AckRun runOf(long position, long leaseId) {
+        return AckRun.newBuilder()
+                .setFirstOffset(position)
+                .setCount(1)
+                .setLeaseId(leaseId)
+                .build();
     }
 
     static AckRun runOf(Lease lease) {
@@ -95,8 +104,8 @@ final class LeaseCalls {
         var unused = send(key, runs).whenComplete((results, thrown) -> {
             client.loop().execute(() -> sendNext(key, queue));
             for (int i = 0; i < batch.size(); i++) {
-                if (thrown == null || isGone(thrown)) {
-                    batch.get(i).done.complete(thrown == null && results.get(i) == 0);
+                if (thrown == null) {
+                    batch.get(i).done.complete(results.get(i) == 0);
                 } else {
                     batch.get(i).done.completeExceptionally(thrown);
                 }
@@ -104,7 +113,8 @@ final class LeaseCalls {
         });
     }
 
-    private static boolean isGone(Throwable thrown) {
+    /** Whether a change failed because its group or topic has been deleted. */
+    public static boolean isGone(Throwable thrown) {
         ErrorCode code = Futures.code(thrown);
         return code == ErrorCode.UNKNOWN_GROUP
                 || code == ErrorCode.UNKNOWN_TOPIC
@@ -113,13 +123,14 @@ final class LeaseCalls {
 
     private CompletableFuture<List<Integer>> send(Key key, List<AckRun> runs) {
         Source source = key.source;
-        if (key.kind == Kind.ACK) {
+        if (key.kind == Kind.ACK || key.kind == Kind.ACK_EXACT) {
             AckRequest ack = AckRequest.newBuilder()
                     .setGroup(group)
                     .setTopicUid(source.topicUid())
                     .setPartition(source.partition())
                     .setDeadLettersOf(source.deadLettersOf())
                     .addAllRuns(runs)
+                    .setExact(key.kind == Kind.ACK_EXACT)
                     .build();
             return client.call(Request.of(ApiKey.ACK, ack, AckResponse.parser()).asRepeatable())
                     .thenApply(response -> response.header().getResultsList());
@@ -130,6 +141,7 @@ final class LeaseCalls {
                 .setPartition(source.partition())
                 .setDeadLettersOf(source.deadLettersOf())
                 .addAllRuns(runs)
+                .setNote(key.note)
                 .setInvisibleMs(key.invisibleMs)
                 .setRenewRest(key.kind == Kind.RENEW_REST)
                 .setFailed(key.kind != Kind.RENEW && key.kind != Kind.RENEW_REST)

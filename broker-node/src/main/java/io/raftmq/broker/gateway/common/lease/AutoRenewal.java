@@ -1,0 +1,176 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import io.raftmq.client.wire.proto.Lease;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/**
+ * Keeps a push consumer's messages invisible while it works on them or on those before them. Clients queue what they receive, and do
+ * not say when the listener begins. A message's consume timeout therefore runs from the last outcome of a message that was delivered
+ * before it or with it. Outcomes that go through another node are noticed when the partition's leader says that nothing of a lease is
+ * left. Owned by the client's event loop.
+ */
+final class AutoRenewal {
+    private static final int LEASE_MS = 60_000;
+
+    /** A dead consumer blocks a message group for this long. */
+    static final int LANE_LEASE_MS = 10_000;
+
+    /** Most leases are acked by then. */
+    private static final int FIRST_RENEWAL_MS = 2_000;
+
+    /** Beyond the consume timeout, for an ack and the next renewal to arrive. */
+    private static final int GRACE_MS = 3_000;
+
+    /** A client may queue deliveries that are this close in either order. */
+    private static final int REORDER_MS = 5_000;
+
+    /** How long messages may wait behind those of other connections, whose order is unknown. */
+    private static final long MAX_FOREIGN_MS = 3 * 3_600_000;
+
+    /** Completes with whether any message of the lease is still leased. */
+    interface Renewer {
+        CompletableFuture<Boolean> renew(Source source, Lease lease, int invisibleMs);
+    }
+
+    private record Key(Source source, long leaseId) {}
+
+    private static final class Held {
+        final Key key;
+        final Lease lease;
+        final int leaseMs;
+        final long deliveredMs;
+        final BitSet settled = new BitSet();
+        int left;
+        long outcomeMs = Long.MIN_VALUE;
+        /** When its consume timeout began. */
+        long sinceMs;
+
+        long renewedMs;
+        int intervalMs;
+        boolean renewing;
+
+        Held(Key key, Lease lease, int leaseMs, long nowMs) {
+            this.key = key;
+            this.lease = lease;
+            this.leaseMs = leaseMs;
+            this.left = lease.getCount();
+            this.deliveredMs = nowMs;
+            this.sinceMs = nowMs;
+            this.renewedMs = nowMs;
+            this.intervalMs = FIRST_RENEWAL_MS;
+        }
+    }
+
+    private final Renewer renewer;
+    private final Pace pace = new Pace();
+    /** In the order of delivery. */
+    private final List<Held> held = new ArrayList<>();
+
+    private final Map<Key, List<Held>> byLease = new HashMap<>();
+    private long foreignOutcomeMs = Long.MIN_VALUE;
+
+    AutoRenewal(Renewer renewer) {
+        this.renewer = renewer;
+    }
+
+    static int firstLeaseMs(long consumeTimeoutMs) {
+        return (int) Math.min(LEASE_MS, consumeTimeoutMs + GRACE_MS);
+    }
+
+    /** How many more messages the consumer may get; 0 or less if none. */
+    int room() {
+        return pace.room();
+    }
+
+    void add(Source source, Lease lease, boolean lane, long nowMs) {
+        Held added = new Held(new Key(source, lease.getLeaseId()), lease, lane ? LANE_LEASE_MS : LEASE_MS, nowMs);
+        held.add(added);
+        byLease.computeIfAbsent(added.key, key -> new ArrayList<>(1)).add(added);
+        pace.delivered(added.left);
+    }
+
+    /** The consumer has finished a message, and the partition has answered. */
+    void settled(Source source, long position, long leaseId, long nowMs) {
+        for (Held each : byLease.getOrDefault(new Key(source, leaseId), List.of())) {
+            long slot = position - each.lease.getFirstOffset();
+            if (slot >= 0 && slot < each.lease.getCount()) {
+                if (!each.settled.get((int) slot)) {
+                    each.settled.set((int) slot);
+                    each.outcomeMs = nowMs;
+                    release(each, Math.min(1, each.left), true);
+                }
+                return;
+            }
+        }
+        foreignOutcomeMs = nowMs;
+    }
+
+    /** The consumer did not get these messages. */
+    void forget(Source source, Lease lease) {
+        byLease.getOrDefault(new Key(source, lease.getLeaseId()), List.of())
+                .forEach(each -> release(each, each.left, false));
+    }
+
+    /** Forgets all leases, and passes on those with messages left. */
+    void drain(BiConsumer<Source, Lease> unfinished) {
+        for (Held each : held) {
+            if (each.left > 0) {
+                release(each, each.left, false);
+                unfinished.accept(each.key.source, each.lease);
+            }
+        }
+    }
+
+    /** Called once a second. */
+    void tick(long consumeTimeoutMs, long nowMs) {
+        pace.tick(consumeTimeoutMs);
+        long outcomeMs = Long.MIN_VALUE;
+        int next = 0;
+        for (Held each : held) {
+            for (; next < held.size() && held.get(next).deliveredMs <= each.deliveredMs + REORDER_MS; next++) {
+                outcomeMs = Math.max(outcomeMs, held.get(next).outcomeMs);
+            }
+            long foreignMs = Math.min(foreignOutcomeMs, each.deliveredMs + MAX_FOREIGN_MS);
+            each.sinceMs = Math.max(each.sinceMs, Math.max(outcomeMs, foreignMs));
+        }
+        held.removeIf(each -> each.left == 0);
+        byLease.values().forEach(runs -> runs.removeIf(each -> each.left == 0));
+        byLease.values().removeIf(List::isEmpty);
+        // Without room the consumer may be waiting for the node to notice acks that went elsewhere.
+        int maxIntervalMs = room() > 0 ? LEASE_MS : FIRST_RENEWAL_MS;
+        for (Held each : held) {
+            long leftMs = each.sinceMs + consumeTimeoutMs + GRACE_MS - nowMs;
+            if (leftMs <= 0) {
+                release(each, each.left, false);
+            } else if (!each.renewing && nowMs - each.renewedMs >= Math.min(each.intervalMs, maxIntervalMs)) {
+                // In whole seconds, so that several leases can share a request.
+                renew(each, (int) Math.min(each.leaseMs, (leftMs + 999) / 1_000 * 1_000), nowMs);
+            }
+        }
+    }
+
+    private void renew(Held each, int invisibleMs, long nowMs) {
+        each.renewing = true;
+        var unused = renewer.renew(each.key.source, each.lease, invisibleMs).whenComplete((leased, thrown) -> {
+            each.renewing = false;
+            if (thrown == null && leased) {
+                each.renewedMs = nowMs;
+                each.intervalMs = invisibleMs / 3;
+            } else if (thrown == null || LeaseCalls.isGone(thrown)) {
+                each.outcomeMs = Math.max(each.outcomeMs, nowMs);
+                release(each, each.left, true);
+            }
+        });
+    }
+
+    private void release(Held each, int messages, boolean done) {
+        each.left -= messages;
+        pace.released(messages, done);
+    }
+}

@@ -1,0 +1,214 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import io.raftmq.broker.api.GroupStart;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+
+/**
+ * The topics that a consumer receives from together: their partitions, the watches on those that had nothing, and the receives that
+ * wait for them. A watch leases nothing, so it may outlast the receive that began it. Owned by the client's event loop.
+ */
+final class Feed {
+    private static final int WATCH_MS = 10_000;
+    private static final int RETRY_MS = 200;
+    private static final int RESTART_MS = 5_000;
+
+    private final LeaseClient client;
+    private final Membership membership;
+    private final Set<String> topics;
+    private final GroupStart start;
+    /** The subscription version of each open watch. */
+    private final Map<Source, Long> watched = new HashMap<>();
+
+    private final Set<Source> paused = new HashSet<>();
+    private final Set<Receive> waiting = new LinkedHashSet<>();
+    private final Map<Integer, Stripe> stripes = new HashMap<>();
+    private CompletableFuture<Boolean> started = CompletableFuture.completedFuture(false);
+    private long restartAtMs = Long.MIN_VALUE;
+
+    /** @param topic the client's name for what it reads there */
+    record Part(String topic, Source source) {}
+
+    /** The partitions behind one of the consumer's queues. */
+    static final class Stripe {
+        List<Part> parts = List.of();
+        int turn = ThreadLocalRandom.current().nextInt(1 << 20);
+        private long metadataIndex = -1;
+    }
+
+    Feed(LeaseClient client, Membership membership, Set<String> topics, GroupStart start) {
+        this.client = client;
+        this.membership = membership;
+        this.topics = topics;
+        this.start = start;
+    }
+
+    ReceiveRequest.Builder request(long version, Source source) {
+        return start.request()
+                .setGroup(membership.group())
+                .setTopicUid(source.topicUid())
+                .setPartition(source.partition())
+                .setDeadLettersOf(source.deadLettersOf())
+                .setMember(client.id())
+                .setSubscriptionVersion(version);
+    }
+
+    /**
+     * Gives the group a position in each partition, so that it gets all that is sent afterwards. The start time alone cannot promise
+     * that: a partition's clock may lag, and the first receive may come on a newer connection.
+     */
+    CompletableFuture<Boolean> startGroup() {
+        if (started.isDone() && !started.join()) {
+            restartAtMs = client.nowMs() + RESTART_MS;
+            started = FanOut.each(stripe(Demand.ALL).parts, client.loop(), this::startIn)
+                    .handle((results, thrown) -> thrown == null && !results.contains(false));
+        }
+        return started;
+    }
+
+    private CompletableFuture<Boolean> startIn(Part part) {
+        if (!part.source.deadLettersOf().isEmpty()) {
+            return CompletableFuture.completedFuture(true); // always read from the first
+        }
+        long version = membership.startVersion(part.topic);
+        if (version < 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        ReceiveRequest watch = request(version, part.source).setWatch(true).build();
+        return client.poll(
+                        Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
+                                .asRepeatable(),
+                        () -> true)
+                .handle((response, thrown) -> thrown == null);
+    }
+
+    void tick() {
+        if (start.from() == StartFrom.START_LATEST && client.nowMs() >= restartAtMs) {
+            var unused = startGroup();
+        }
+    }
+
+    Stripe stripe(int number) {
+        Stripe stripe = stripes.computeIfAbsent(number, key -> new Stripe());
+        MetadataImage image = client.image();
+        if (stripe.metadataIndex != image.index()) {
+            stripe.metadataIndex = image.index();
+            List<Part> parts = new ArrayList<>();
+            for (String topic : topics) {
+                String deadLettersOf = Sources.deadLettersOf(image, topic);
+                for (Topic each : Sources.behind(image, topic)) {
+                    for (int partition = 0; partition < each.partitions(); partition++) {
+                        if (covers(number, partition)) {
+                            parts.add(new Part(topic, new Source(each.uid(), partition, deadLettersOf)));
+                        }
+                    }
+                }
+            }
+            stripe.parts = parts;
+        }
+        return stripe;
+    }
+
+    private static boolean covers(int stripe, int partition) {
+        return stripe == Demand.ALL || partition % Demand.STRIPES == stripe;
+    }
+
+    /** A watch with another version has another filter, and may stay silent. */
+    boolean isWatched(Source source, long version) {
+        Long current = watched.get(source);
+        return current != null && current == version;
+    }
+
+    boolean isPaused(Source source) {
+        return paused.contains(source);
+    }
+
+    /** Leaves the partition alone until its leader says that a receive would get something. */
+    void watch(Source source, ReceiveRequest like, int delayMs) {
+        long version = like.getSubscriptionVersion();
+        if (isWatched(source, version)) {
+            return;
+        }
+        if (watched.putIfAbsent(source, version) != null) {
+            backOff(source); // polled until the other watch has ended
+            return;
+        }
+        ReceiveRequest watch = like.toBuilder()
+                .setWatch(true)
+                .setMaxMessages(0)
+                .setMaxWaitMs(WATCH_MS)
+                .build();
+        var unused = client.later(delayMs, () -> {
+            var ignored = client.poll(
+                            Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
+                                    .retryingFor(Duration.ZERO),
+                            () -> true)
+                    .whenComplete((response, thrown) -> {
+                        watched.remove(source);
+                        if (thrown == null) {
+                            wakeFor(source);
+                        } else {
+                            // The next receive from the partition reports what is wrong.
+                            backOff(source);
+                        }
+                    });
+        });
+    }
+
+    /** Leaves a partition that failed alone for a moment. */
+    void backOff(Source source) {
+        if (paused.add(source)) {
+            var unused = client.later(RETRY_MS, () -> {
+                paused.remove(source);
+                wakeFor(source);
+            });
+        }
+    }
+
+    private void wakeFor(Source source) {
+        wakeOne(receive -> covers(receive.stripe(), source.partition()));
+    }
+
+    void park(Receive receive) {
+        waiting.add(receive);
+    }
+
+    /** Returns whether it was waiting. */
+    boolean unpark(Receive receive) {
+        return waiting.remove(receive);
+    }
+
+    /** A receive that ends may leave messages that it was woken for. */
+    void ended(Receive receive) {
+        if (!unpark(receive)) {
+            wakeOne(other -> other.stripe() == receive.stripe());
+        }
+    }
+
+    private void wakeOne(Predicate<Receive> concerned) {
+        for (Receive receive : waiting) {
+            if (concerned.test(receive)) {
+                waiting.remove(receive);
+                client.loop().execute(receive::step);
+                return;
+            }
+        }
+    }
+}

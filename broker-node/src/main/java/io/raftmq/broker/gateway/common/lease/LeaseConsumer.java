@@ -1,0 +1,181 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.filter.SubscriptionCheck;
+import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.Lease;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** One client's part in a shared group. A front end translates requests into its calls. Owned by the client's event loop. */
+public final class LeaseConsumer {
+    public static final int MAX_TOPICS = 1_000;
+
+    private final LeaseClient client;
+    private final Profile profile;
+    private final Membership membership;
+    private final LeaseCalls calls;
+    private final AutoRenewal renewal;
+    private final Map<Set<String>, Feed> feeds = new HashMap<>();
+    private final Set<Receive> receives = new LinkedHashSet<>();
+
+    /** The caller calls {@link #tick} once a second. */
+    public LeaseConsumer(LeaseClient client, String group, Profile profile) {
+        this.client = client;
+        this.profile = profile;
+        this.membership = new Membership(client, group, profile);
+        this.calls = new LeaseCalls(client, group);
+        this.renewal = new AutoRenewal((source, lease, ms) ->
+                calls.submit(source, LeaseCalls.Kind.RENEW_REST, ms, "", LeaseCalls.runOf(lease)));
+    }
+
+    /**
+     * Refuses what a subscription may not have.
+     *
+     * @param topic its name in a subscription
+     * @throws CallFailedException with BAD_FILTER
+     */
+    public static void checkFilter(String topic, String filter) {
+        String problem = SubscriptionCheck.problem(topic, filter);
+        if (problem != null) {
+            throw new CallFailedException(ErrorCode.BAD_FILTER, problem);
+        }
+    }
+
+    public String group() {
+        return membership.group();
+    }
+
+    /**
+     * Completes when the group is subscribed and has a position in each partition.
+     *
+     * @param filters all of the client's subscriptions, by its topic names
+     */
+    public CompletableFuture<?> declare(Map<String, String> filters) {
+        List<Feed> declared =
+                filters.keySet().stream().map(topic -> feed(Set.of(topic))).toList();
+        return membership
+                .declare(filters)
+                .thenCompose(subscribed -> FanOut.each(declared, client.loop(), Feed::startGroup));
+    }
+
+    /** The client is subscribing to a topic, and has not named its filter. Completes when the group has its positions there. */
+    public CompletableFuture<Boolean> expect(String topic) {
+        return feed(Set.of(topic)).startGroup();
+    }
+
+    /**
+     * Begins a receive, and subscribes to its topics.
+     *
+     * @param open whether a response can still reach the client; asked from other threads too
+     * @param admission runs before messages are leased, and throws to refuse
+     */
+    public Receive receive(Demand demand, BooleanSupplier open, Runnable admission) {
+        Receive receive = new Receive(this, feed(demand.filters().keySet()), demand, open, admission);
+        receives.add(receive);
+        receive.start();
+        return receive;
+    }
+
+    /**
+     * Renews what a receive with {@link Demand#RENEWED} delivers, until it is settled or overdue.
+     *
+     * @param lanes the indexes of the leases whose messages have a message group
+     */
+    public void hold(Leased leased, BitSet lanes) {
+        long nowMs = client.nowMs();
+        for (int i = 0; i < leased.leases().size(); i++) {
+            renewal.add(leased.source(), leased.leases().get(i), lanes.get(i), nowMs);
+        }
+    }
+
+    /** Makes messages that the client did not get visible again, without counting an attempt. */
+    public void handBack(Source source, List<Lease> leases) {
+        leases.forEach(lease -> renewal.forget(source, lease));
+        calls.handBack(source, leases);
+    }
+
+    /** As {@link LeaseCalls#submit}, for one message, which may have been received through any node. */
+    public CompletableFuture<Boolean> settle(
+            Source source, long position, long leaseId, LeaseCalls.Kind kind, int invisibleMs) {
+        return calls.submit(source, kind, invisibleMs, "", LeaseCalls.runOf(position, leaseId))
+                .thenApply(done -> {
+                    boolean full = renewal.room() <= 0;
+                    renewal.settled(source, position, leaseId, client.nowMs());
+                    if (full && renewal.room() > 0) {
+                        receives.forEach(Receive::wake);
+                    }
+                    return done;
+                });
+    }
+
+    public void tick() {
+        renewal.tick(consumeTimeoutMs(), client.nowMs());
+        membership.tick();
+        feeds.values().forEach(Feed::tick);
+    }
+
+    /** The client has shut down, so what it holds goes to the other members at once. */
+    public CompletableFuture<?> leave() {
+        renewal.drain((source, lease) -> calls.handBack(source, List.of(lease)));
+        return membership.leave();
+    }
+
+    /** The client is out of reach. Its leases are left to run out: it may still be working, and ack through another node. */
+    public void close() {
+        List.copyOf(receives).forEach(Receive::cancel);
+    }
+
+    private Feed feed(Set<String> topics) {
+        Feed feed = feeds.get(topics);
+        if (feed == null) {
+            if (feeds.size() >= MAX_TOPICS) {
+                throw new CallFailedException(
+                        ErrorCode.INVALID_ARGUMENT, "a consumer subscribes to at most " + MAX_TOPICS + " topics");
+            }
+            feed = new Feed(client, membership, topics, profile.start().subscribedAt(System.currentTimeMillis()));
+            feeds.put(topics, feed);
+        }
+        return feed;
+    }
+
+    /** Open receives share the room. None reserves any, since most wait on idle partitions. */
+    int room(Demand demand) {
+        if (!demand.isRenewed()) {
+            return demand.maxMessages();
+        }
+        int room = renewal.room();
+        return room <= 0 ? 0 : Math.min(demand.maxMessages(), Math.max(1, room / receives.size()));
+    }
+
+    void ended(Receive receive) {
+        receives.remove(receive);
+    }
+
+    long consumeTimeoutMs() {
+        return client.image().settingsOf(group()).consumeTimeoutMs();
+    }
+
+    LeaseClient client() {
+        return client;
+    }
+
+    Profile profile() {
+        return profile;
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    LeaseCalls calls() {
+        return calls;
+    }
+}

@@ -1,0 +1,295 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.filter.SubscribedFilters;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AlterGroupRequest;
+import io.raftmq.client.wire.proto.AlterGroupResponse;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.GroupSettings;
+import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.client.wire.proto.UnsubscribeRequest;
+import io.raftmq.client.wire.proto.UnsubscribeResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a consumer subscribed to its shared group. A connection may see only some of a client's calls, so a receive adds its topic,
+ * and only a declaration replaces them all.
+ *
+ * <p>The member's name is the client id and a hash of its subscriptions. A client's connections therefore count as one member, and
+ * two clients with one id cannot replace each other's subscriptions. Below the feature level for that, all members must subscribe
+ * alike, so the name is the client id, and the subscriptions are merged with the group's. Owned by the client's event loop.
+ */
+final class Membership {
+    private static final long RETRY_MS = 1_000;
+    private static final int MAX_QUEUED = 64;
+    private static final int MAX_ID_CHARS = 240;
+    private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
+
+    private final LeaseClient client;
+    private final String group;
+    private final Profile profile;
+    /** Filters by the client's topic names, as far as this connection has seen them. */
+    private final Map<String, String> wanted = new TreeMap<>();
+    /** The topics whose wanted filter the group has yet to take. For the others, the group's may be the newer one. */
+    private final Set<String> pending = new HashSet<>();
+
+    private CompletableFuture<?> last = DONE;
+    private @Nullable String name;
+    private boolean declared;
+    private boolean joined;
+    private boolean needsAttempts;
+    private long nextAtMs = Long.MIN_VALUE;
+    private int queued;
+
+    Membership(LeaseClient client, String group, Profile profile) {
+        this.client = client;
+        this.group = group;
+        this.profile = profile;
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** Replaces the subscriptions, unless there are none: some clients never declare theirs. */
+    CompletableFuture<?> declare(Map<String, String> filters) {
+        if (filters.isEmpty()) {
+            return DONE;
+        }
+        declared = true;
+        wanted.clear();
+        wanted.putAll(filters);
+        pending.clear();
+        pending.addAll(filters.keySet());
+        return enqueue(() -> subscribe(own(), false)
+                .exceptionallyCompose(thrown -> membersMayDiffer() || merged().equals(own())
+                        ? CompletableFuture.failedFuture(thrown)
+                        : subscribe(merged(), false)));
+    }
+
+    /** The version to receive with; 0 unless the group has this subscription. It needs no metadata leader. */
+    long version(String topic, String filter) {
+        ConsumerGroup known = client.image().groups().get(group);
+        return known != null && isShared(known) ? SubscribedFilters.version(known, subscribed(topic), filter) : 0;
+    }
+
+    /** The version for a watch that gives the group its positions; -1 if the watch might pass over what this consumer wants. */
+    long startVersion(String topic) {
+        String filter = wanted.get(topic);
+        if (filter != null) {
+            long version = version(topic, filter);
+            return version > 0 ? version : -1;
+        }
+        ConsumerGroup known = client.image().groups().get(group);
+        if (known == null) {
+            return 0;
+        }
+        return isShared(known) && !known.subscriptions().containsKey(subscribed(topic)) ? known.version() : -1;
+    }
+
+    /** Completes when the group has these subscriptions. */
+    CompletableFuture<?> require(Map<String, String> filters) {
+        // An invalid filter would make the metadata leader refuse the other topics too.
+        filters.forEach((topic, filter) -> {
+            if (!filter.equals(wanted.get(topic))) {
+                LeaseConsumer.checkFilter(subscribed(topic), filter);
+            }
+        });
+        boolean changed = false;
+        boolean missing = profile.strictJoin() && !joined;
+        for (Map.Entry<String, String> each : filters.entrySet()) {
+            changed |= !each.getValue().equals(wanted.put(each.getKey(), each.getValue()));
+            if (version(each.getKey(), each.getValue()) > 0) {
+                pending.remove(each.getKey());
+            } else {
+                pending.add(each.getKey());
+                missing = true;
+            }
+        }
+        if (!missing) {
+            if (changed && queued == 0) {
+                var unused = enqueue(this::join);
+            }
+            return DONE;
+        }
+        boolean justRefused = !profile.strictJoin() && last.isCompletedExceptionally() && client.nowMs() < nextAtMs;
+        // A request that has not left yet will include the change.
+        return queued > 0 || (!changed && justRefused) ? last : enqueue(this::join);
+    }
+
+    void tick() {
+        if (!wanted.isEmpty() && last.isDone() && client.nowMs() >= nextAtMs && (joined || !profile.strictJoin())) {
+            // Where members subscribe alike, a refresh changes nothing, since another connection may have brought newer
+            // subscriptions.
+            var unused = enqueue(
+                    () -> !membersMayDiffer() && joined && !current().isEmpty() ? subscribe(current(), false) : join());
+        }
+    }
+
+    CompletableFuture<?> leave() {
+        return last.handle((done, thrown) -> true).thenCompose(settled -> unsubscribe(name));
+    }
+
+    /** If this fails, the session ends the membership. */
+    private CompletableFuture<Boolean> unsubscribe(@Nullable String member) {
+        if (member == null) {
+            return DONE;
+        }
+        UnsubscribeRequest request = UnsubscribeRequest.newBuilder()
+                .setGroup(group)
+                .setMember(member)
+                .build();
+        return client.call(Request.of(ApiKey.UNSUBSCRIBE, request, UnsubscribeResponse.parser())
+                        .asRepeatable())
+                .handle((done, thrown) -> true);
+    }
+
+    /** Requests leave in turn, so that an older one cannot undo a newer one. */
+    private CompletableFuture<?> enqueue(Supplier<CompletableFuture<Boolean>> step) {
+        if (queued >= MAX_QUEUED) {
+            return CompletableFuture.failedFuture(new CallFailedException(
+                    ErrorCode.BUSY, "too many subscription changes of group " + group + " are waiting; retry later"));
+        }
+        queued++;
+        last = last.handle((done, thrown) -> true).thenCompose(settled -> {
+            queued--;
+            return client.isOpen() ? step.get() : CompletableFuture.completedFuture(false);
+        });
+        return last;
+    }
+
+    private CompletableFuture<Boolean> join() {
+        if (membersMayDiffer()) {
+            return subscribe(own(), false);
+        }
+        // A member that only adds a topic while it runs does not have to wait for the others.
+        Map<String, String> merged = profile.strictJoin() ? own() : merged();
+        return subscribe(
+                merged, joined && merged.entrySet().containsAll(current().entrySet()));
+    }
+
+    private boolean membersMayDiffer() {
+        return client.image().featureLevel() > FeatureLevel.MEMBER_SUBSCRIPTIONS;
+    }
+
+    private static boolean isShared(ConsumerGroup group) {
+        return !group.classic() && group.mode() == GroupMode.SHARED;
+    }
+
+    private String subscribed(String topic) {
+        return Sources.subscribed(client.image(), topic);
+    }
+
+    private Map<String, String> own() {
+        Map<String, String> own = new TreeMap<>();
+        wanted.forEach((topic, filter) -> own.put(subscribed(topic), filter));
+        return own;
+    }
+
+    private Map<String, String> current() {
+        ConsumerGroup known = client.image().groups().get(group);
+        return known == null ? Map.of() : known.subscriptions();
+    }
+
+    private Map<String, String> merged() {
+        Map<String, String> all = new TreeMap<>(current());
+        wanted.forEach((topic, filter) -> {
+            if (pending.contains(topic) || !all.containsKey(subscribed(topic))) {
+                all.put(subscribed(topic), filter);
+            }
+        });
+        return all;
+    }
+
+    private String nameFor(Map<String, String> subscriptions) {
+        String id = client.id();
+        if (!membersMayDiffer()) {
+            return id;
+        }
+        CRC32C hash = new CRC32C();
+        hash.update((id + subscriptions).getBytes(StandardCharsets.UTF_8));
+        return id.substring(0, Math.min(id.length(), MAX_ID_CHARS))
+                + '#'
+                + HexFormat.of().toHexDigits((int) hash.getValue());
+    }
+
+    private CompletableFuture<Boolean> subscribe(Map<String, String> subscriptions, boolean replace) {
+        needsAttempts |=
+                profile.newGroupAttempts() > 0 && client.image().group(group).isEmpty();
+        String member = nameFor(subscriptions);
+        SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
+                .setGroup(group)
+                .setMember(member)
+                .setMode(GroupMode.SHARED)
+                .setPartial(!declared)
+                .setNewVersion(replace);
+        if (profile.strictJoin()) {
+            request.setOrderly(false);
+        }
+        subscriptions.forEach((topic, filter) -> request.addSubscriptions(
+                Subscription.newBuilder().setTopic(topic).setFilter(filter)));
+        return client.call(Request.of(ApiKey.SUBSCRIBE, request.build(), SubscribeResponse.parser())
+                        .asRepeatable())
+                .thenCompose(response -> {
+                    String former = member.equals(name) ? null : name;
+                    name = member;
+                    joined = true;
+                    pending.removeIf(topic -> Objects.equals(wanted.get(topic), subscriptions.get(subscribed(topic))));
+                    nextAtMs = client.nowMs() + response.header().getSessionMs() / 4;
+                    return unsubscribe(former)
+                            .thenCompose(left -> catchUp(response.header().getVersion()));
+                })
+                .whenComplete((done, thrown) -> {
+                    if (thrown != null) {
+                        joined &= Futures.isUnavailable(thrown);
+                        nextAtMs = client.nowMs() + RETRY_MS;
+                    }
+                });
+    }
+
+    private CompletableFuture<Boolean> catchUp(long version) {
+        boolean behind = client.image().group(group).map(ConsumerGroup::version).orElse(0L) < version
+                || wanted.entrySet().stream().anyMatch(each -> version(each.getKey(), each.getValue()) == 0);
+        return needsAttempts || behind ? client.catchUp().thenCompose(this::setAttempts) : DONE;
+    }
+
+    /** A group that the consumer creates gets its profile's number of attempts, unless an operator has configured it. */
+    private CompletableFuture<Boolean> setAttempts(MetadataImage image) {
+        if (!needsAttempts || image.groupSettings().containsKey(group)) {
+            needsAttempts = false;
+            return CompletableFuture.completedFuture(true);
+        }
+        AlterGroupRequest request = AlterGroupRequest.newBuilder()
+                .setGroup(group)
+                .setChange(GroupSettings.newBuilder().setMaxAttempts(profile.newGroupAttempts()))
+                .build();
+        return client.node()
+                .callAsNode(
+                        client.loop(),
+                        Request.of(ApiKey.ALTER_GROUP, request, AlterGroupResponse.parser())
+                                .asRepeatable())
+                .thenApply(altered -> {
+                    needsAttempts = false;
+                    return true;
+                });
+    }
+}

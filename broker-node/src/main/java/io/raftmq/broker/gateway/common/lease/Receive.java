@@ -1,0 +1,303 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One receive. A single partition is long-polled. Several are asked in turn until one has messages, and those that have none are left
+ * to the {@link Feed}'s watches. It ends empty only if each partition has said that it has nothing, or the consumer has no room.
+ * Owned by the client's event loop.
+ */
+public final class Receive {
+    /** By how much a response may grow when it is decompressed. */
+    private static final long MAX_EXPANSION = 4;
+
+    /** After this long a waiting receive looks for new partitions. */
+    private static final long MAX_PARK_MS = 1_000;
+
+    private static final long MAX_POLL_MS = 20_000;
+
+    /** All members hear of a message and one gets it, so the others pause before they watch again. */
+    private static final int WATCH_DELAY_MS = 20;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Long enough to follow one leader hint. */
+    private static final Duration ONE_RETRY = Duration.ofMillis(1);
+
+    private final LeaseConsumer consumer;
+    private final LeaseClient client;
+    private final Demand demand;
+    private final Feed feed;
+    private final BooleanSupplier open;
+    private final Runnable admission;
+    private final long deadlineMs;
+    private final CompletableFuture<Optional<Leased>> result = new CompletableFuture<>();
+    private final Set<Source> asked = new HashSet<>();
+    /** By topic, as of the last step. */
+    private final Map<String, Long> versions = new HashMap<>();
+    /** Reported only if no other partition has messages, and their own has not answered since. */
+    private final Map<Source, Throwable> failures = new HashMap<>();
+
+    private @Nullable ScheduledFuture<?> alarm;
+    private long askedAtMs;
+
+    Receive(LeaseConsumer consumer, Feed feed, Demand demand, BooleanSupplier open, Runnable admission) {
+        this.consumer = consumer;
+        this.client = consumer.client();
+        this.feed = feed;
+        this.demand = demand;
+        this.open = open;
+        this.admission = admission;
+        this.deadlineMs = client.nowMs() + demand.waitMs();
+    }
+
+    /** Fails with STALE_SUBSCRIPTION if its filter is replaced while it waits. */
+    public CompletableFuture<Optional<Leased>> result() {
+        return result;
+    }
+
+    /** Ends it without messages, unless it has ended. What is still leased for it is handed back. */
+    public void cancel() {
+        end(Optional.empty());
+    }
+
+    /** Whether the group had its filters when it began, and no longer has. */
+    public boolean isReplaced() {
+        return versions.containsValue(0L);
+    }
+
+    int stripe() {
+        return demand.stripe();
+    }
+
+    /** It subscribes only once: later its filter may be older than the consumer's, and must not replace that. */
+    void start() {
+        var unused = CompletableFuture.completedFuture(demand.filters())
+                .thenCompose(consumer.membership()::require)
+                .thenRun(this::step)
+                .exceptionally(this::fail);
+    }
+
+    void wake() {
+        if (feed.unpark(this)) {
+            client.loop().execute(this::step);
+        }
+    }
+
+    /** Goes on after a wait, during which the group's subscriptions may have changed. */
+    void step() {
+        if (alarm != null) {
+            alarm.cancel(false);
+            alarm = null;
+        }
+        try {
+            if (isWanted()) {
+                advance();
+            } else {
+                cancel();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private boolean isWanted() {
+        return !result.isDone() && open.getAsBoolean() && client.isOpen();
+    }
+
+    private void advance() {
+        demand.filters()
+                .forEach((topic, filter) ->
+                        versions.put(topic, consumer.membership().version(topic, filter)));
+        if (isReplaced()) {
+            throw new CallFailedException(
+                    ErrorCode.STALE_SUBSCRIPTION,
+                    "another request replaced the subscriptions of group " + consumer.group()
+                            + "; repeat the request to set them again");
+        }
+        long leftMs = deadlineMs - client.nowMs();
+        int room = consumer.room(demand);
+        Feed.Stripe stripe = feed.stripe(demand.stripe());
+        Feed.Part part = room > 0 ? next(stripe, leftMs) : null;
+        if (part != null) {
+            ask(part, room, stripe.parts.size() == 1 ? Math.max(0, Math.min(leftMs, MAX_POLL_MS)) : 0, leftMs);
+        } else if (leftMs > 0) {
+            park(leftMs);
+        } else {
+            // Those of a deleted topic no longer count.
+            List<Throwable> left = stripe.parts.stream()
+                    .map(each -> failures.get(each.source()))
+                    .filter(Objects::nonNull)
+                    .toList();
+            if (left.isEmpty()) {
+                cancel();
+            } else if (leftMs + demand.graceMs() > 0 && left.stream().anyMatch(Receive::isBrief)) {
+                park(leftMs + demand.graceMs());
+            } else {
+                fail(left.get(0));
+            }
+        }
+    }
+
+    private void park(long ms) {
+        feed.park(this);
+        alarm = client.later(Math.min(ms, MAX_PARK_MS), this::wake);
+    }
+
+    private Feed.@Nullable Part next(Feed.Stripe stripe, long leftMs) {
+        for (int i = 0; i < stripe.parts.size(); i++) {
+            Feed.Part part = stripe.parts.get(Math.floorMod(stripe.turn++, stripe.parts.size()));
+            if (isDue(part, leftMs)) {
+                return part;
+            }
+        }
+        return null;
+    }
+
+    private boolean isDue(Feed.Part part, long leftMs) {
+        Source source = part.source();
+        if (failures.containsKey(source)) {
+            return leftMs + demand.graceMs() > 0 && !feed.isPaused(source);
+        }
+        boolean watched = feed.isWatched(source, version(part));
+        if (leftMs > 0) {
+            return !watched && !feed.isPaused(source);
+        }
+        // A watch may be about to fire, which matters to a receive that has hardly waited.
+        return !asked.contains(source) && (!watched || demand.waitMs() < MAX_PARK_MS);
+    }
+
+    private long version(Feed.Part part) {
+        return Objects.requireNonNull(versions.get(part.topic()));
+    }
+
+    private void ask(Feed.Part part, int maxMessages, long waitMs, long leftMs) {
+        admission.run();
+        Source source = part.source();
+        asked.add(source);
+        askedAtMs = client.nowMs();
+        int invisibleMs =
+                demand.isRenewed() ? AutoRenewal.firstLeaseMs(consumer.consumeTimeoutMs()) : demand.invisibleMs();
+        ReceiveRequest request = feed.request(version(part), source)
+                .setMaxMessages(maxMessages)
+                .setMaxBytes(consumer.profile().maxBytes())
+                .setMaxWaitMs((int) waitMs)
+                .setInvisibleMs(invisibleMs)
+                .setLaneInvisibleMs(demand.isRenewed() ? Math.min(AutoRenewal.LANE_LEASE_MS, invisibleMs) : 0)
+                .setLaneRun(demand.laneRun())
+                .setTerms(consumer.profile().expiry())
+                .build();
+        var unused = client.poll(
+                        Request.of(ApiKey.RECEIVE, request, ReceiveResponse.parser())
+                                .withTimeout(TIMEOUT)
+                                .retryingFor(leftMs <= 0 && failures.size() == 1 ? ONE_RETRY : Duration.ZERO),
+                        this::isWanted)
+                .thenAccept(response -> received(source, request, response))
+                .exceptionally(thrown -> {
+                    failed(source, thrown);
+                    return null;
+                });
+    }
+
+    private void received(Source source, ReceiveRequest request, Response<ReceiveResponse> response) {
+        if (response.header().getThrottled()) {
+            throw new CallFailedException(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "a receive quota is used up; retry later, or raise it with raftmq quota set");
+        }
+        failures.remove(source);
+        int count = 0;
+        for (Lease lease : response.header().getLeasesList()) {
+            count += lease.getCount();
+        }
+        if (count < request.getMaxMessages()
+                && demand.waitMs() > 0
+                && feed.stripe(demand.stripe()).parts.size() > 1) {
+            feed.watch(source, request, count == 0 ? WATCH_DELAY_MS : 0);
+        } else if (count == 0 && client.nowMs() - askedAtMs < request.getMaxWaitMs() / 2) {
+            // The poll ended early: the leader holds as many as it may.
+            feed.backOff(source);
+        }
+        if (count == 0) {
+            step();
+            return;
+        }
+        String topic = client.image().topic(source.topicUid()).map(Topic::name).orElse("");
+        Leased leased = Leased.of(
+                source,
+                topic,
+                response,
+                MAX_EXPANSION * request.getMaxBytes(),
+                surplus -> consumer.calls().handBack(source, List.of(surplus)));
+        if (isWanted()) {
+            end(Optional.of(leased));
+        } else {
+            consumer.handBack(source, leased.leases());
+            cancel();
+        }
+    }
+
+    private void failed(Source source, Throwable thrown) {
+        ErrorCode code = Futures.code(thrown);
+        failures.put(source, thrown);
+        boolean mayPass = isBrief(thrown)
+                || code == ErrorCode.QUOTA_EXCEEDED
+                || code == ErrorCode.DAMAGED_DATA
+                || code == ErrorCode.DISK_FULL;
+        if (mayPass || failures.size() < feed.stripe(demand.stripe()).parts.size()) {
+            feed.backOff(source);
+            step();
+        } else {
+            fail(thrown);
+        }
+    }
+
+    /** Whether an election, or the metadata's reaching another node, may end the failure. */
+    private static boolean isBrief(Throwable thrown) {
+        ErrorCode code = Futures.code(thrown);
+        return Futures.isUnavailable(thrown)
+                || code == ErrorCode.BUSY
+                || code == ErrorCode.STALE_SUBSCRIPTION
+                || code == ErrorCode.UNKNOWN_TOPIC
+                || code == ErrorCode.UNKNOWN_PARTITION;
+    }
+
+    private void end(Optional<Leased> leased) {
+        if (result.complete(leased)) {
+            ended();
+        }
+    }
+
+    private @Nullable Void fail(Throwable why) {
+        if (result.completeExceptionally(Futures.cause(why))) {
+            ended();
+        }
+        return null;
+    }
+
+    private void ended() {
+        consumer.ended(this);
+        feed.ended(this);
+    }
+}

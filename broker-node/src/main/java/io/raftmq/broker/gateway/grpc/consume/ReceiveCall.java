@@ -1,0 +1,77 @@
+package io.raftmq.broker.gateway.grpc.consume;
+
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
+import io.raftmq.broker.gateway.common.lease.Leased;
+import io.raftmq.broker.gateway.common.lease.Receive;
+import io.raftmq.broker.gateway.common.lease.Source;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.Code;
+import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.proto.Lease;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** One ReceiveMessage call. Owned by the client's event loop. */
+record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
+    private static final StatusOnly EMPTY = Statuses.only(Statuses.of(Code.MESSAGE_NOT_FOUND, "no new message"));
+
+    /** Completes once the call is answered, or fails with what to answer. */
+    CompletableFuture<Void> run() {
+        member.handBackIfRepeated(terms);
+        Receive receive = member.consumer().receive(terms.demand(rpc.remainingMs(Long.MAX_VALUE)), rpc::isOpen, () -> {
+            if (!rpc.charge(0)) {
+                throw Rpc.memoryFull();
+            }
+        });
+        rpc.onCancel(receive::cancel);
+        return receive.result()
+                .exceptionally(thrown -> {
+                    // The consumer itself has changed its filter, and its next receive has the new one.
+                    if (receive.isReplaced()) {
+                        return Optional.empty();
+                    }
+                    throw Futures.rethrow(thrown);
+                })
+                .thenCompose(leased -> {
+                    if (leased.isPresent()) {
+                        return encode(leased.get()).thenAccept(delivery -> deliver(leased.get(), delivery));
+                    }
+                    rpc.respond(EMPTY);
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** If this fails, the leases run out and count as attempts, so a corrupt batch ends as dead letters. */
+    private CompletableFuture<Delivery> encode(Leased leased) {
+        if (leased.isSmall()) {
+            return CompletableFuture.completedFuture(Delivery.of(terms, leased));
+        }
+        rpc.charge(leased.payload().remaining());
+        return rpc.client()
+                .server()
+                .workers()
+                .run(() -> Delivery.of(terms, leased), rpc.client().loop());
+    }
+
+    private void deliver(Leased leased, Delivery delivery) {
+        // The task outlives the call, and must not keep its payload.
+        LeaseConsumer consumer = member.consumer();
+        Source source = leased.source();
+        List<Lease> leases = leased.leases();
+        Runnable handBack = () -> consumer.handBack(source, leases);
+        if (!rpc.isOpen() || !rpc.client().isOpen()) {
+            handBack.run();
+            rpc.respond(EMPTY);
+            return;
+        }
+        if (terms.isPush()) {
+            consumer.hold(leased, delivery.lanes());
+            member.delivered(terms, handBack);
+        }
+        rpc.onCancel(handBack);
+        rpc.respond(delivery.frames());
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftmq.broker.inprocess;
+
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.GroupStart;
+import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.broker.gateway.common.lease.Demand;
+import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
+import io.raftmq.broker.gateway.common.lease.Leased;
+import io.raftmq.broker.gateway.common.lease.Profile;
+import io.raftmq.broker.gateway.common.lease.Receive;
+import io.raftmq.broker.gateway.common.lease.Source;
+import io.raftmq.client.Lease;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.consumer.ConsumedTopic;
+import io.raftmq.client.consumer.StoredBatches;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.DeadLetterInfo;
+import io.raftmq.client.wire.proto.LeaseTerms;
+import io.raftmq.client.wire.proto.StartFrom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Translates the receives of one user with equal options for a {@link LeaseConsumer}. Thread-safe. */
+final class HttpConsumer {
+    private static final int MAX_BYTES = 4 << 20;
+    private static final int GRACE_MS = 5_000;
+    private static final int CHECK_CLIENT_MS = 250;
+
+    private final EventLoop loop;
+    private final Workers workers;
+    private final Map<String, String> filters;
+    private final LeaseConsumer consumer;
+    private final ScheduledFuture<?> ticks;
+    private volatile boolean closed;
+
+    HttpConsumer(
+            InProcessClients shared,
+            InProcessClients.Identity identity,
+            Workers workers,
+            SimpleConsumerOptions options) {
+        this.loop = shared.loop();
+        this.workers = workers;
+        this.filters = options.subscriptions();
+        this.consumer = new LeaseConsumer(
+                new HttpCaller(shared, identity, loop, () -> !closed),
+                options.group(),
+                new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true));
+        this.ticks = loop.scheduleWithFixedDelay(consumer::tick, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private static GroupStart start(SimpleConsumerOptions options) {
+        Instant time = options.startFrom().time();
+        StartFrom from = switch (options.startFrom().kind()) {
+            case EARLIEST -> StartFrom.START_EARLIEST;
+            case LATEST -> StartFrom.START_LATEST;
+            case TIME -> StartFrom.START_TIME;
+        };
+        return new GroupStart(from, time == null ? 0 : time.toEpochMilli(), false);
+    }
+
+    CompletableFuture<List<MessageView>> receive(int max, int invisibleMs, Duration wait, BooleanSupplier open) {
+        Demand demand = new Demand(filters, Demand.ALL, max, 1, invisibleMs, wait.toMillis(), GRACE_MS);
+        return CompletableFuture.supplyAsync(() -> receive(demand, open), loop).thenCompose(messages -> messages);
+    }
+
+    private CompletableFuture<List<MessageView>> receive(Demand demand, BooleanSupplier open) {
+        Receive receive = consumer.receive(demand, open, () -> {});
+        ScheduledFuture<?> check = loop.scheduleWithFixedDelay(
+                () -> {
+                    if (!open.getAsBoolean()) {
+                        receive.cancel();
+                    }
+                },
+                CHECK_CLIENT_MS,
+                CHECK_CLIENT_MS,
+                TimeUnit.MILLISECONDS);
+        return receive.result()
+                .whenComplete((leased, thrown) -> check.cancel(false))
+                .thenCompose(leased -> leased.map(this::decode)
+                        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+                        .thenApply(messages -> {
+                            if (!open.getAsBoolean()) {
+                                leased.ifPresent(unsent -> consumer.handBack(unsent.source(), unsent.leases()));
+                                throw new CallFailedException(ErrorCode.NOT_READY, "the client has disconnected");
+                            }
+                            return messages;
+                        }));
+    }
+
+    private CompletableFuture<List<MessageView>> decode(Leased leased) {
+        return leased.isSmall()
+                ? CompletableFuture.completedFuture(views(leased))
+                : workers.run(() -> views(leased), loop);
+    }
+
+    /** In the order of the leases, which has retries and higher priorities first. */
+    private static List<MessageView> views(Leased leased) {
+        Source source = leased.source();
+        String topic = new ConsumedTopic(leased.topic(), source.deadLettersOf()).name();
+        StoredBatches.Source place = new StoredBatches.Source(topic, source.topicUid(), source.partition());
+        Map<Long, DeadLetterInfo> letters = new HashMap<>();
+        leased.header().getDeadLettersList().forEach(letter -> letters.put(letter.getNumber(), letter));
+        Map<Integer, List<MessageView>> byLease = new TreeMap<>();
+        leased.decode((stored, index) -> {
+            var run = leased.leases().get(index);
+            Lease lease = new Lease(run.getLeaseId(), Instant.ofEpochMilli(run.getDeadlineMs()));
+            MessageView view = StoredBatches.view(
+                    place, stored.offset(), Instant.ofEpochMilli(stored.storeTimeMs()), stored.message());
+            DeadLetterInfo letter = letters.get(stored.offset());
+            byLease.computeIfAbsent(index, key -> new ArrayList<>())
+                    .add(
+                            letter == null
+                                    ? view.withDelivery(run.getAttempt(), lease)
+                                    : StoredBatches.dead(view, run.getAttempt(), lease, letter));
+        });
+        return byLease.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Called when no receive is open. */
+    void close() {
+        closed = true;
+        ticks.cancel(false);
+        loop.execute(() -> {
+            var unused = consumer.leave();
+        });
+    }
+}

@@ -1,0 +1,108 @@
+package io.raftmq.broker.gateway.common.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.client.wire.proto.Lease;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A simulated push consumer, one step a second. */
+class AutoRenewalTest {
+    private static final Source SOURCE = new Source(1, 0, "");
+    private static final long TIMEOUT_MS = 100_000;
+
+    private record Job(long offset, long leaseId) {}
+
+    /** By lease id. */
+    private final Map<Long, Long> deadlines = new HashMap<>();
+
+    private final ArrayDeque<Job> queue = new ArrayDeque<>();
+    private long nowMs;
+    private long offset;
+    private final AutoRenewal renewal = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(
+            deadlines.computeIfPresent(lease.getLeaseId(), (id, at) -> at > nowMs ? nowMs + ms : null) != null));
+
+    @ParameterizedTest
+    @CsvSource({"1, 99", "20, 7", "200, 30"})
+    void aListenerThatSucceedsInTimeKeepsItsLeasesAndItsThreadsBusy(int threads, int seconds) {
+        int busy = 0;
+        for (int round = 0; round < 100; round++) {
+            while (renewal.room() > 0) {
+                deliver(Math.min(32, renewal.room()));
+            }
+            assertThat(queue.size()).isLessThanOrEqualTo(Pace.FIRST_WINDOW + threads * (1 + 100 / seconds));
+            busy = Math.min(threads, queue.size());
+            pass(seconds);
+            for (int i = 0; i < busy; i++) {
+                finish(queue.remove());
+            }
+        }
+        assertThat(busy).isEqualTo(threads);
+    }
+
+    @Test
+    void aHungListenerLosesItsMessageWhileLaterOnesAreAcked() {
+        deliver(1);
+        Job hung = queue.remove();
+        for (int second = 0; second < 110; second++) {
+            deliver(1);
+            pass(1);
+            finish(queue.remove());
+        }
+        assertThat(deadlines.get(hung.leaseId)).isBetween(TIMEOUT_MS, nowMs);
+    }
+
+    @Test
+    void messagesWaitBehindThoseOfAnEarlierConnection() {
+        deliver(1);
+        for (int earlier = 0; earlier < 5; earlier++) {
+            pass(90);
+            renewal.settled(SOURCE, earlier, 999, nowMs);
+        }
+        finish(queue.remove());
+    }
+
+    @Test
+    void acksThroughAnotherNodeMakeRoom() {
+        deliver(Pace.FIRST_WINDOW);
+        pass(5);
+        assertThat(renewal.room()).isZero();
+        deadlines.clear();
+        pass(2);
+        assertThat(renewal.room()).isGreaterThan(Pace.FIRST_WINDOW);
+    }
+
+    private void deliver(int count) {
+        long id = offset;
+        deadlines.put(id, nowMs + AutoRenewal.firstLeaseMs(TIMEOUT_MS));
+        renewal.add(
+                SOURCE,
+                Lease.newBuilder()
+                        .setFirstOffset(offset)
+                        .setCount(count)
+                        .setLeaseId(id)
+                        .build(),
+                false,
+                nowMs);
+        for (int i = 0; i < count; i++) {
+            queue.add(new Job(offset++, id));
+        }
+    }
+
+    private void finish(Job job) {
+        assertThat(deadlines.get(job.leaseId)).as("the lease of %s", job).isGreaterThan(nowMs);
+        renewal.settled(SOURCE, job.offset, job.leaseId, nowMs);
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowMs += 1_000;
+            renewal.tick(TIMEOUT_MS, nowMs);
+        }
+    }
+}
