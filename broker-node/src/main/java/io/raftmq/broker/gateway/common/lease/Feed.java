@@ -3,7 +3,9 @@ package io.raftmq.broker.gateway.common.lease;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.StartFrom;
@@ -96,7 +98,9 @@ final class Feed {
                         Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
                                 .asRepeatable(),
                         () -> true)
-                .handle((response, thrown) -> thrown == null);
+                // A partition that knows a version of the group has its position too.
+                .handle((response, thrown) ->
+                        thrown == null || (version == 0 && Futures.code(thrown) == ErrorCode.STALE_SUBSCRIPTION));
     }
 
     void tick() {

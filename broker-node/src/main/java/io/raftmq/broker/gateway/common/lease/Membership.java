@@ -100,10 +100,7 @@ final class Membership {
             return version > 0 ? version : -1;
         }
         ConsumerGroup known = client.image().groups().get(group);
-        if (known == null) {
-            return 0;
-        }
-        return isShared(known) && !known.subscriptions().containsKey(subscribed(topic)) ? known.version() : -1;
+        return known == null || (isShared(known) && !known.subscriptions().containsKey(subscribed(topic))) ? 0 : -1;
     }
 
     /** Completes when the group has these subscriptions. */
