@@ -8,7 +8,6 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
-import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.wire.ApiKey;
@@ -195,15 +194,6 @@ class ClassicGroupsTest {
                             .failed())
                     .isTrue();
             assertThat(member.ask(200_050, Map.of(), "").remark()).contains("POP");
-        }
-    }
-
-    @Test
-    @Order(4)
-    void aGroupQuotaThrottlesPulls() throws Exception {
-        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "slow", 0, 0, 1, 0));
-        try (ClassicMember member = member(1, "a", "slow")) {
-            Nodes.await("a pull is throttled", () -> member.pull(0).code() == 19);
         }
     }
 

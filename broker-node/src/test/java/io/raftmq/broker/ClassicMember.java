@@ -8,17 +8,24 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A RocketMQ push consumer of queue 0, request by request, on one connection. */
 final class ClassicMember implements AutoCloseable {
+    /** The requests that the node has sent. */
+    final List<Command> pushed = new ArrayList<>();
+
+    /** The body of its responses to the node. */
+    String runningInfo = "";
+
     private final Socket socket;
     private final String id;
     private final String group;
     private final String topic;
     private int opaque;
-    private int notices;
 
     ClassicMember(BrokerNode node, String id, String group, String topic) throws IOException {
         String address = node.rocketMq().brokerAddress();
@@ -104,7 +111,12 @@ final class ClassicMember implements AutoCloseable {
                     .put(in.readNBytes(length))
                     .array());
             if (!command.isResponse()) {
-                notices++;
+                pushed.add(command);
+                if (!command.isOneWay()) {
+                    byte[] body = runningInfo.replace('\'', '"').getBytes(UTF_8);
+                    socket.getOutputStream()
+                            .write(CommandCodec.encode(command.success().withBody(body)));
+                }
             } else if (command.opaque() == opaque) {
                 return command;
             }
@@ -113,8 +125,13 @@ final class ClassicMember implements AutoCloseable {
 
     /** How often it was told to rebalance so far. */
     int notices() throws IOException {
+        return received(40);
+    }
+
+    /** How many requests with that code it has got so far. */
+    int received(int code) throws IOException {
         ask(38, Map.of(), "");
-        return notices;
+        return (int) pushed.stream().filter(request -> request.code() == code).count();
     }
 
     private String queue(String brokerName) {

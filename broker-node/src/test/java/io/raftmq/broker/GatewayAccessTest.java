@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
@@ -171,7 +172,26 @@ class GatewayAccessTest {
     }
 
     @Test
-    void aClientIdBelongsToItsUser() throws Exception {
+    void anotherUserMayUseAClientIdInAnotherGroup() throws Exception {
+        gateway.createUser("neighbor", false, new User.Grants(List.of(), List.of("payroll"), List.of("auditors")));
+        RemotingRequests requests = new RemotingRequests("payroll", "auditors", "host@desk", existing.topicUid());
+        List<Object> before = state();
+        try (RemotingProbe neighbor = gateway.probe("neighbor")) {
+            for (int code : List.of(34, 38, 41, 35)) {
+                assertThat(neighbor.ask(requests.of(code)).code())
+                        .as("code %d", code)
+                        .isZero();
+            }
+            Nodes.await(
+                    "its group is registered",
+                    () -> neighbor.ask(requests.of(34)).code() == 0
+                            && gateway.image().group("auditors").isPresent());
+        }
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void withinAGroupAClientIdBelongsToItsUser() throws Exception {
         gateway.createUser("colleague", false, new User.Grants(List.of(), List.of("payroll"), List.of("clerks")));
         List<Object> before = state();
         try (RemotingProbe colleague = gateway.probe("colleague")) {
@@ -220,6 +240,9 @@ class GatewayAccessTest {
             }
         }
         assertThat(gateway.image().group("spies")).isEmpty();
+        assertThat(gateway.admin().groupRefusals("spies"))
+                .map(HiddenRefusal::kind)
+                .containsOnly("permission");
     }
 
     @Test

@@ -78,6 +78,14 @@ public interface Admin {
     Optional<GroupDescription> describeGroup(String group);
 
     /**
+     * Returns what the responding nodes refused to a group's clients in the last five minutes without their applications being told.
+     * The group need not exist. Brokers before 0.3.0 report nothing.
+     */
+    default List<HiddenRefusal> groupRefusals(String group) {
+        throw new UnsupportedOperationException("groupRefusals");
+    }
+
+    /**
      * Applies the non-null components of {@code change} to a consumer group. The group need not have had a member yet.
      *
      * @return all of the group's settings after the change

@@ -15,6 +15,7 @@ public final class Observation {
             ApiKey.FETCH_OFFSET,
             ApiKey.LIST_GROUPS,
             ApiKey.DESCRIBE_GROUP,
+            ApiKey.LIST_REFUSALS,
             ApiKey.DESCRIBE_PARTITION,
             ApiKey.LIST_CLIENTS,
             ApiKey.LIST_PRODUCERS,

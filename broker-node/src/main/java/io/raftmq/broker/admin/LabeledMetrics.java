@@ -3,6 +3,7 @@ package io.raftmq.broker.admin;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.stats.Certificates;
 import io.raftmq.broker.stats.ClusterStats;
 import io.raftmq.broker.stats.NodeStats;
@@ -37,6 +38,7 @@ final class LabeledMetrics implements MultiCollector {
         Families families = new Families();
         addRequests(families);
         addElections(families);
+        addRefusals(families);
         SpaceMetrics.add(families, node);
         try {
             addReported(families, node.stats().local().get(WAIT_SECONDS, TimeUnit.SECONDS));
@@ -116,6 +118,30 @@ final class LabeledMetrics implements MultiCollector {
                 "raftmq_request_errors",
                 "Requests that failed, including those that clients retry",
                 errors,
+                Long::doubleValue);
+    }
+
+    private void addRefusals(Families to) {
+        Map<Labels, Long> counts = new HashMap<>();
+        for (String protocol : List.of("rocketmq", "grpc")) {
+            for (Refusal.Kind kind : Refusal.Kind.values()) {
+                counts.put(Labels.of("protocol", protocol, "kind", kind.label()), 0L);
+            }
+        }
+        node.counters()
+                .refusals()
+                .totals()
+                .forEach((series, count) -> counts.put(
+                        Labels.of(
+                                "protocol",
+                                series.protocol(),
+                                "kind",
+                                series.kind().label()),
+                        count));
+        to.counter(
+                "raftmq_hidden_refusals",
+                "Refusals that a client library does not pass on to its application",
+                counts,
                 Long::doubleValue);
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,12 +139,20 @@ public final class HiddenRefusals {
     }
 
     /** The rows of the last five minutes: lasting ones first, and of each sort the newest first. */
-    public synchronized List<RefusalInfo> recent() {
+    public List<RefusalInfo> recent() {
+        return recent(group -> true);
+    }
+
+    public synchronized List<RefusalInfo> recent(Predicate<String> group) {
         long now = nanos.getAsLong();
         List<RefusalInfo> all = new ArrayList<>();
         Stream.of(temporary, lasting).forEach(table -> {
             table.rows.values().removeIf(row -> isExpired(row, now));
-            table.rows.forEach((key, row) -> all.add(info(key, row, now)));
+            table.rows.forEach((key, row) -> {
+                if (group.test(key.group())) {
+                    all.add(info(key, row, now));
+                }
+            });
         });
         Collections.reverse(all);
         return all;

@@ -24,10 +24,12 @@ public record Refusal(
         COMMIT("The group's position was not stored. Keep the consumer running until its commits succeed."),
         ACK("The message will be delivered again. Acknowledge it sooner, or allow a longer invisible time."),
         RETRY("The failed message was not stored for its retry. Keep the consumer running, and remove the cause."),
+        SEND(
+                "The producer is not told, and does not retry. Use synchronous or asynchronous sends for messages that matter."),
         TRANSACTION("Keep a producer of the group running, so that it can answer the transaction's check."),
         INVALID("Correct the client's settings."),
         QUOTA("The client is slowed down. If that is not intended, raise the limit with raftmq quota set."),
-        UNAVAILABLE("The client retries. If this lasts, look for partitions without a leader with raftmq doctor.");
+        UNAVAILABLE("The client retries. If this lasts, check the nodes and the partitions' leaders.");
 
         private final String advice;
 

@@ -22,6 +22,7 @@ import io.raftmq.client.wire.proto.FindMessagesRequest;
 import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListProducersRequest;
+import io.raftmq.client.wire.proto.ListRefusalsRequest;
 import io.raftmq.client.wire.proto.ListTimersRequest;
 import io.raftmq.client.wire.proto.ListTransactionsRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
@@ -182,6 +183,7 @@ final class ApiRules {
                 ClassicQueueRequest::getTopicUid,
                 ClassicQueueRequest::getGroup);
         rule(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
+        rule(ApiKey.LIST_REFUSALS, ListRefusalsRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.AWAIT_ASSIGNMENT, AwaitAssignmentRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
         group(

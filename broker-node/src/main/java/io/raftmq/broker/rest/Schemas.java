@@ -62,10 +62,13 @@ final class Schemas {
             Map.entry(
                     "ProducerAudit",
                     "partition:int producerId:id epoch:int messages:int lost:int twice:int notQueued:int gaps:[[id]]"),
+            Map.entry(
+                    "Refusal",
+                    "kind temporary:bool protocol topic clientId reason advice count:int firstAgoMs:int lastAgoMs:int"),
             Map.entry("GroupSummary", "group mode lag:int deadLetters:int topics:[text] complete:bool"),
             Map.entry(
                     "Group",
-                    "group mode classic:bool conflicts:[text] subscriptionVersion:id subscriptions:map revision:id members:[text] lag:int filtered:int settings:GroupSettings progress:[Progress]"),
+                    "group mode classic:bool conflicts:[text] refusals:[Refusal] subscriptionVersion:id subscriptions:map revision:id members:[text] lag:int filtered:int settings:GroupSettings progress:[Progress]"),
             Map.entry(
                     "GroupSettings",
                     "retry:text? maxAttempts:int? whenExhausted:text? consumeTimeoutMs:int? deadLetterRetentionMs:int? expiredTo:text?"),

@@ -1,7 +1,9 @@
 package io.raftmq.broker.stats;
 
 import io.raftmq.broker.runtime.Subscribers;
+import io.raftmq.client.wire.RefusalRows;
 import io.raftmq.client.wire.proto.ElectionReport;
+import io.raftmq.client.wire.proto.RefusalInfo;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,6 +107,11 @@ public final class ClusterStats {
     /** Of all groups together. */
     public Backlog backlog() {
         return backlog;
+    }
+
+    /** What clients hide from their applications: lasting refusals first, then the newest. */
+    public List<RefusalInfo> refusals() {
+        return RefusalRows.of(nodes.stream().map(NodeStats::report));
     }
 
     /** The last elections that the reporting nodes won, newest first. */

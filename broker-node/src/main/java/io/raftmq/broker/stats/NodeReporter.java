@@ -2,6 +2,7 @@ package io.raftmq.broker.stats;
 
 import io.raftmq.broker.metrics.Elections;
 import io.raftmq.client.wire.Build;
+import io.raftmq.client.wire.RefusalRows;
 import io.raftmq.client.wire.proto.ConnectionCount;
 import io.raftmq.client.wire.proto.ElectionReport;
 import io.raftmq.client.wire.proto.LedPartition;
@@ -24,6 +25,7 @@ final class NodeReporter {
     /** The report must fit into a frame. */
     private static final int MAX_PARTITION_BYTES = 6 << 20;
 
+    private static final int MAX_REFUSAL_BYTES = 256 << 10;
     private static final int MAX_QUARANTINED = 1_000;
     private static final int MAX_REASON_CHARS = 300;
 
@@ -61,6 +63,7 @@ final class NodeReporter {
                 .setHost(host.read(System.nanoTime())
                         .setScrubIntervalMs(
                                 node.config().storage().scrubInterval().toMillis()))
+                .addAllRefusals(RefusalRows.fitting(node.counters().refusals().recent(), MAX_REFUSAL_BYTES))
                 .setScrub(scrub(node.store().scrubber()));
         connections.forEach((protocol, count) -> report.addConnections(
                 ConnectionCount.newBuilder().setProtocol(protocol).setConnections(count.getAsInt())));

@@ -15,7 +15,7 @@ class ApiKindsTest {
     /** They return figures and names, but no message, key or secret. */
     private static final String OBSERVED = """
             PING METADATA LIST_OFFSETS FETCH_OFFSET LIST_GROUPS DESCRIBE_GROUP DESCRIBE_PARTITION LIST_CLIENTS LIST_PRODUCERS
-            LIST_QUOTAS PLAN_REBALANCE LIST_TIMERS LIST_TRANSACTIONS NODE_STATS
+            LIST_QUOTAS LIST_REFUSALS PLAN_REBALANCE LIST_TIMERS LIST_TRANSACTIONS NODE_STATS
             """;
 
     private static final String OTHER_READS = """

@@ -12,6 +12,7 @@ import io.raftmq.client.Diagnosis;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
@@ -258,6 +259,11 @@ public final class ClusterAdmin implements Admin {
     @Override
     public Optional<GroupDescription> describeGroup(String group) {
         return groups.describe(group);
+    }
+
+    @Override
+    public List<HiddenRefusal> groupRefusals(String group) {
+        return groups.refusals(group);
     }
 
     @Override

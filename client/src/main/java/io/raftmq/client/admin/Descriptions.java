@@ -4,6 +4,7 @@ import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.GroupDescription;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
@@ -11,6 +12,7 @@ import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.client.wire.proto.RefusalInfo;
 import io.raftmq.client.wire.proto.TopicInfo;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.time.Duration;
@@ -155,6 +157,20 @@ final class Descriptions {
                 GroupSettingsWire.from(answer.getSettings()),
                 answer.getClassic(),
                 answer.getConflictsList());
+    }
+
+    static HiddenRefusal refusal(RefusalInfo row) {
+        return new HiddenRefusal(
+                row.getKind(),
+                row.getTemporary(),
+                row.getProtocol(),
+                row.getTopic(),
+                row.getClientId(),
+                row.getReason(),
+                row.getAdvice(),
+                row.getCount(),
+                Duration.ofMillis(row.getFirstAgoMs()),
+                Duration.ofMillis(row.getLastAgoMs()));
     }
 
     private static GroupDescription.Mode mode(GroupMode mode) {

@@ -4,6 +4,7 @@ import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
@@ -20,6 +21,8 @@ import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.ListGroupsRequest;
 import io.raftmq.client.wire.proto.ListGroupsResponse;
+import io.raftmq.client.wire.proto.ListRefusalsRequest;
+import io.raftmq.client.wire.proto.ListRefusalsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +59,24 @@ final class GroupCalls {
         } catch (RaftMqException e) {
             if (e.code() == FailureCode.UNKNOWN_GROUP) {
                 return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    List<HiddenRefusal> refusals(String group) {
+        ListRefusalsRequest request =
+                ListRefusalsRequest.newBuilder().setGroup(group).build();
+        try {
+            return metadata
+                    .call(ApiKey.LIST_REFUSALS, request, ListRefusalsResponse.parser())
+                    .getRefusalsList()
+                    .stream()
+                    .map(Descriptions::refusal)
+                    .toList();
+        } catch (RaftMqException e) {
+            if (e.code() == FailureCode.UNKNOWN_API) {
+                return List.of();
             }
             throw e;
         }

@@ -5,6 +5,7 @@ import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
@@ -172,7 +173,7 @@ final class Descriptions {
                         settings.defaultPartitions()));
     }
 
-    static Shown group(GroupDescription group, List<GroupDescription.Progress> progress) {
+    static Shown group(GroupDescription group, List<GroupDescription.Progress> progress, List<HiddenRefusal> refusals) {
         Table table =
                 new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "OUTSTANDING", "OLDEST", "OWNER", "FILTERED");
         List<Object> rows = new ArrayList<>();
@@ -224,6 +225,9 @@ final class Descriptions {
                 + ", members " + group.members()
                 + ", lag " + lag + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + text(group.settings())
+                + refusals.stream()
+                        .map(refusal -> "\n" + RefusalLines.text(refusal))
+                        .collect(Collectors.joining())
                 + group.conflicts().stream()
                         .map(conflict -> "\nconflict: " + Printable.line(conflict))
                         .collect(Collectors.joining());
@@ -238,6 +242,8 @@ final class Descriptions {
                         group.classic(),
                         "conflicts",
                         group.conflicts(),
+                        "refusals",
+                        refusals.stream().map(RefusalLines::json).toList(),
                         "subscriptionVersion",
                         group.subscriptionVersion(),
                         "subscriptions",

@@ -5,6 +5,7 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
@@ -207,11 +208,20 @@ final class GroupCommand {
         GroupDescription group = registered.orElseGet(() -> new GroupDescription(
                 name, Mode.QUEUE_BOUND, 0, Map.of(), List.of(), 0, Map.of(), GroupSettings.unchanged()));
         List<GroupDescription.Progress> progress = progress(admin, group, topic);
+        List<HiddenRefusal> refusals = admin.groupRefusals(name);
         if (registered.isEmpty() && progress.stream().allMatch(partition -> partition.offset() < 0)) {
-            throw new RaftMqException(FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + name);
+            throw new RaftMqException(
+                    FailureCode.UNKNOWN_GROUP,
+                    false,
+                    false,
+                    "there is no consumer group " + name
+                            + refusals.stream()
+                                    .findFirst()
+                                    .map(first -> "; " + RefusalLines.text(first))
+                                    .orElse(""));
         }
         group.subscriptions().values().forEach(filters);
-        return Descriptions.group(group, progress);
+        return Descriptions.group(group, progress, refusals);
     }
 
     static void deleteWithOffsets(Admin admin, String group) {

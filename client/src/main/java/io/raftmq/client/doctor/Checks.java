@@ -45,6 +45,7 @@ public final class Checks {
         checks.checkQuorum();
         new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
+        RefusalChecks.run(checks.reports, checks.findings);
         checks.checkVersions();
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)

@@ -45,6 +45,7 @@ public enum ApiKey {
     DELETE_OFFSETS(57),
     LIST_AUDIT(58),
     NODE_STATS(59),
+    LIST_REFUSALS(244),
     MOVE_PARTITION(60),
     DRAIN_NODE(61),
     REMOVE_NODE(62),

@@ -132,6 +132,7 @@ final class FakeClient implements RaftMqClient {
                     yield description((String) arguments[0], (int) arguments[1]);
                 }
                 case "describeGroup" -> Optional.empty();
+                case "groupRefusals" -> List.of();
                 case "deleteTopic" -> topics.remove(arguments[0]);
                 case "message" -> Optional.ofNullable(messages.get(id(arguments)));
                 case "find" -> {

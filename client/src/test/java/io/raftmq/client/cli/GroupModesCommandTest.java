@@ -34,6 +34,7 @@ class GroupModesCommandTest {
         asked.add(call);
         return switch (method) {
             case "describeGroup" -> described;
+            case "groupRefusals" -> List.of();
             case "listTopics" -> List.of("orders");
             case "groupProgress" ->
                 List.of(new Progress(FIRST, 10, 0, 25, 0, -1), new Progress(SECOND, -1, 0, 5, 0, -1));

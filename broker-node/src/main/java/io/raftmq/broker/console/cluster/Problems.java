@@ -8,6 +8,7 @@ import static io.raftmq.broker.console.view.Cell.time;
 import io.raftmq.broker.console.view.Block;
 import io.raftmq.broker.console.view.Cell;
 import io.raftmq.broker.console.view.Links;
+import io.raftmq.broker.console.view.RefusalNotices;
 import io.raftmq.broker.console.view.Tone;
 import io.raftmq.broker.stats.ClusterStats;
 import io.raftmq.broker.stats.GroupStats;
@@ -26,6 +27,7 @@ import java.util.function.Function;
 /** Finds what is wrong in a snapshot, most serious first, each with what to do. */
 final class Problems {
     private static final int MAX_SHOWN = 6;
+    private static final int MAX_REFUSALS = 3;
     private static final int LAG_SECONDS = 300;
 
     private final List<Block.Notice> found = new ArrayList<>();
@@ -45,6 +47,11 @@ final class Problems {
             found.add(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
         }
         problems.checkGroups(cluster);
+        cluster.refusals().stream()
+                .filter(row -> !row.getTemporary())
+                .limit(MAX_REFUSALS)
+                .map(RefusalNotices::of)
+                .forEach(found::add);
         found.sort(Comparator.comparing(Block.Notice::tone).reversed());
         if (found.size() > MAX_SHOWN) {
             int more = found.size() - MAX_SHOWN;

@@ -16,6 +16,7 @@ import io.raftmq.broker.console.view.Cell;
 import io.raftmq.broker.console.view.Links;
 import io.raftmq.broker.console.view.Page;
 import io.raftmq.broker.console.view.Permission;
+import io.raftmq.broker.console.view.RefusalNotices;
 import io.raftmq.broker.console.view.Section;
 import io.raftmq.broker.console.view.Table;
 import io.raftmq.broker.console.view.Tone;
@@ -106,6 +107,11 @@ public final class GroupPages {
                     .forEach(
                             conflict -> page.add(new Block.Notice(Tone.WARN, label("group.conflict"), text(conflict))));
         });
+        cluster.refusals().stream()
+                .filter(row -> row.getGroup().equals(name))
+                .limit(5)
+                .map(RefusalNotices::of)
+                .forEach(page::add);
         page.offer(GroupActions.DELETE.button("group", name));
         Table topics = new Table(
                 "subscriptions",

@@ -69,6 +69,17 @@ public final class ClassicDecider {
 
     private Decision<ClassicQueue> commit(ClassicQueueRequest request, ClassicQueue queue, long version, Now now) {
         String name = request.getGroup();
+        long start = pipeline.view().head.logStart();
+        if (request.getFromStart() && queue.offset() == CommittedOffset.NONE) {
+            return store(name, queue.resetTo(start), version, now);
+        }
+        if (queue.resetPending() && queue.offset() < start && request.getAction() != ClassicAction.CLASSIC_OVERWRITE) {
+            // A client that is moved asks for the stored offset, and would be moved again forever.
+            return store(name, queue.at(start), version, now);
+        }
+        if (request.getOnlyIfHolder() && !queue.holder().equals(request.getClientId())) {
+            return unchanged(name, queue, now);
+        }
         long end = applied.head.endOffset();
         if (request.getOffset() < 0 || request.getOffset() > end) {
             return new Decision.Refused<>(
@@ -79,7 +90,7 @@ public final class ClassicDecider {
         if (isFenced(name, request.getClientId(), queue, now)) {
             return fenced(name, queue);
         }
-        long offset = Math.max(request.getOffset(), pipeline.view().head.logStart());
+        long offset = Math.max(request.getOffset(), start);
         boolean ignored = switch (request.getAction()) {
             case CLASSIC_ADVANCE -> queue.resetPending() || offset < queue.offset();
             case CLASSIC_SEEK -> queue.resetPending();
@@ -122,16 +133,29 @@ public final class ClassicDecider {
             return fenced(name, queue);
         }
         if (!queue.resetPending()) {
-            return null;
+            return fence.getClassic().getFromStart() && queue.offset() == CommittedOffset.NONE ? busy : null;
         }
         if (busy != null) {
             return busy;
         }
-        if (offset != Math.max(queue.offset(), applied.head.logStart())) {
+        if (offset != Math.max(queue.offset(), applied.head.logStart())
+                || fence.getClassic().getPrefetched()) {
             return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
         }
         store(name, queue.resetSeen(), 0, now);
         return null;
+    }
+
+    /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. */
+    public void startWithPull(ReadFence fence, long offset, long version, Now now) {
+        if (!fence.getClassic().getFromStart() || fence.getClassic().getBroadcast() || pipeline.refused() != null) {
+            return;
+        }
+        ClassicQueue queue = find(fence.getGroup());
+        if (queue.offset() == CommittedOffset.NONE) {
+            long start = pipeline.view().head.logStart();
+            store(fence.getGroup(), offset == start ? queue.at(start) : queue.resetTo(start), version, now);
+        }
     }
 
     /** Stores the offset that a pull carries, unless the group committed less than a second ago. */

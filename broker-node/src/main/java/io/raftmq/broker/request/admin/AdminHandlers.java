@@ -30,6 +30,7 @@ public final class AdminHandlers {
         table.put(ApiKey.COPY_PROGRESS, new CopyProgressHandler(lookup));
         table.put(ApiKey.LIST_TIMERS, new ListTimersHandler(lookup));
         table.put(ApiKey.LIST_TRANSACTIONS, new ListTransactionsHandler(lookup));
+        table.put(ApiKey.LIST_REFUSALS, new ListRefusalsHandler(node));
         table.put(ApiKey.LIST_PRODUCERS, new ListProducersHandler(lookup));
         table.put(ApiKey.LIST_DEAD_LETTERS, new ListDeadLettersHandler(lookup));
         table.put(

@@ -61,7 +61,7 @@ final class FetchHandler implements ApiHandler {
             return;
         }
         if (request.getFence().hasClassic()) {
-            commitWithPull(request.getFence(), partition);
+            commitWithPull(request.getFence(), request.getOffset(), partition);
         }
         if (letters) {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
@@ -86,11 +86,12 @@ final class FetchHandler implements ApiHandler {
                 : request.toBuilder().clearMetricsGroup().build();
     }
 
-    private void commitWithPull(ReadFence fence, PartitionRuntime partition) {
-        if (fence.getClassic().getCommitOffset() > 0) {
+    private void commitWithPull(ReadFence fence, long offset, PartitionRuntime partition) {
+        if (fence.getClassic().getCommitOffset() > 0 || fence.getClassic().getFromStart()) {
             long version = partitions.subscriptionVersion(fence.getGroup());
             partition.whileLeading(leader -> {
                 if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
+                    leader.leader().classic().startWithPull(fence, offset, version, leader.classicNow());
                     leader.leader().classic().commitWithPull(fence, version, leader.classicNow());
                 }
             });

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** The connected clients of a group, on whichever node they are. */
 final class ConnectionHandlers {
@@ -56,9 +55,11 @@ final class ConnectionHandlers {
     private CompletableFuture<Command> producers(Exchange exchange) {
         exchange.requireAdministrator();
         String group = exchange.request().text("producerGroup");
-        List<GatewayClient> clients = context.clients().producers(group).stream()
-                .flatMap(id -> Stream.ofNullable(context.clients().client(id)))
-                .toList();
+        Map<String, GatewayClient> byId = new TreeMap<>();
+        context.clients()
+                .producers(group)
+                .forEach(each -> byId.putIfAbsent(each.client().getId(), each.client()));
+        List<GatewayClient> clients = List.copyOf(byId.values());
         if (clients.isEmpty()) {
             throw new RefusedException(
                     ResponseCode.SYSTEM_ERROR,
@@ -148,7 +149,8 @@ final class ConnectionHandlers {
         if (stacks) {
             exchange.requireAdministrator(); // They cover the client's whole process.
         }
-        if (context.clients().member(group, clientId) == null) {
+        ClientDirectory.Member member = context.clients().member(group, clientId);
+        if (member == null) {
             throw new RefusedException(
                     ResponseCode.CONSUMER_NOT_ONLINE,
                     "group " + RefusedException.quote(group) + " has no RocketMQ client "
@@ -157,7 +159,7 @@ final class ConnectionHandlers {
         Command relayed = Command.request(
                 GET_CONSUMER_RUNNING_INFO,
                 Map.of("consumerGroup", group, "clientId", clientId, "jstackEnable", Boolean.toString(stacks)));
-        return exchange.onLoop(context.relay().send(clientId, relayed, CLIENT_TIMEOUT))
+        return exchange.onLoop(context.relay().send(member, relayed, CLIENT_TIMEOUT))
                 .thenApply(response -> request.response(response.code())
                         .withRemark(Objects.requireNonNullElse(response.remark(), ""))
                         .withBody(response.body()));

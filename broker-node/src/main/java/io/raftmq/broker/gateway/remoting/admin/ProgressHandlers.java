@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
@@ -51,7 +52,7 @@ final class ProgressHandlers {
         String name = exchange.request().text("topic");
         exchange.requireReceive(TopicNames.toNative(name));
         if (exchange.connection().isNameServerPort()) {
-            return Bodies.completed(exchange, Bodies.offsetTable(List.of()));
+            return Bodies.completed(exchange, QueueTables.offsetTable(List.of()));
         }
         return catalog.catchUp(exchange).thenCompose(image -> {
             Topic topic = image.topic(TopicNames.toNative(name)).orElse(null);
@@ -61,7 +62,7 @@ final class ProgressHandlers {
             if (topic == null) {
                 return Bodies.completed(
                         exchange,
-                        Bodies.offsetTable(List.of(bounds(name, 0, ListOffsetsResponse.getDefaultInstance()))));
+                        QueueTables.offsetTable(List.of(bounds(name, 0, ListOffsetsResponse.getDefaultInstance()))));
             }
             return FanOut.partitions(
                             topic.partitions(),
@@ -71,7 +72,7 @@ final class ProgressHandlers {
                             traffic.of(exchange, topic.uid(), ""),
                             (queues, reports) -> Bodies.response(
                                     exchange,
-                                    Bodies.offsetTable(queues)
+                                    QueueTables.offsetTable(queues)
                                             .put(
                                                     "topicPutTps",
                                                     ClusterTraffic.sum(
@@ -99,7 +100,7 @@ final class ProgressHandlers {
                 .put("minOffset", found.getLogStartOffset())
                 .put("maxOffset", found.getEndOffset())
                 .put("lastUpdateTimestamp", found.getLastStoreTimeMs());
-        return Bodies.entry(topic, partition, offsets);
+        return QueueTables.entry(topic, partition, offsets);
     }
 
     private CompletableFuture<Command> consumeStats(Exchange exchange) {
@@ -107,7 +108,7 @@ final class ProgressHandlers {
         String group = request.text("consumerGroup");
         exchange.requireGroup(group);
         if (exchange.connection().isNameServerPort()) {
-            return Bodies.completed(exchange, Bodies.offsetTable(List.of()));
+            return Bodies.completed(exchange, QueueTables.offsetTable(List.of()));
         }
         Set<String> wanted = Arrays.stream(
                         (request.text("topic", "") + ";" + request.text("topicList", "")).split(";", -1))
@@ -130,7 +131,7 @@ final class ProgressHandlers {
             return FanOut.each(topics, exchange.connection().loop(), topic -> progress(exchange, topic, group))
                     .thenApply(byTopic -> Bodies.response(
                             exchange,
-                            Bodies.offsetTable(byTopic.stream()
+                            QueueTables.offsetTable(byTopic.stream()
                                             .flatMap(List::stream)
                                             .toList())
                                     .put("consumeTps", rate)));
@@ -143,7 +144,7 @@ final class ProgressHandlers {
                 .thenApply(queues -> queues.stream().noneMatch(QueueProgress::started)
                         ? List.of()
                         : queues.stream()
-                                .map(queue -> Bodies.entry(
+                                .map(queue -> QueueTables.entry(
                                         TopicNames.toClient(topic.name()),
                                         queue.partition(),
                                         JsonBody.object()

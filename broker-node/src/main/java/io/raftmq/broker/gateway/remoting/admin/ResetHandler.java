@@ -4,10 +4,12 @@ import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
+import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
@@ -21,15 +23,14 @@ import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Moves a group's offsets, whether it is running or not. The partitions tell running consumers at their next pull. */
 final class ResetHandler implements CommandHandler {
-    private static final int RESET_CONSUMER_CLIENT_OFFSET = 220;
     private static final int INVOKE_BROKER_TO_RESET_OFFSET = 222;
     private static final long TO_THE_END = -1;
 
@@ -55,7 +56,7 @@ final class ResetHandler implements CommandHandler {
         exchange.requireReceive(TopicNames.toNative(name));
         // Tools send the request to both broker names. A second reset would deliver messages once more.
         if (exchange.connection().isNameServerPort() && queue < 0) {
-            return Bodies.completed(exchange, Bodies.offsetTable(List.of()));
+            return Bodies.completed(exchange, QueueTables.offsetTable(List.of()));
         }
         return catalog.catchUp(exchange).thenCompose(image -> {
             Topic topic = image.topic(TopicNames.toNative(name)).orElseThrow(() -> Topics.missing(name));
@@ -75,8 +76,8 @@ final class ResetHandler implements CommandHandler {
                                     .thenCompose(offset -> inClients
                                             ? CompletableFuture.completedFuture(offset)
                                             : move(exchange, topic, partition, offset))
-                                    .thenApply(offset -> Bodies.entry(name, partition, offset)))
-                    .thenApply(offsets -> Bodies.response(exchange, Bodies.offsetTable(offsets)))
+                                    .thenApply(offset -> QueueTables.entry(name, partition, offset)))
+                    .thenApply(offsets -> Bodies.response(exchange, QueueTables.offsetTable(offsets)))
                     .thenCompose(response ->
                             inClients ? tellMembers(exchange, response) : CompletableFuture.completedFuture(response));
         });
@@ -134,22 +135,26 @@ final class ResetHandler implements CommandHandler {
                     "group " + RefusedException.quote(group)
                             + " broadcasts, so its clients keep the offsets; start them before the reset");
         }
-        Command reset = Command.request(
-                        RESET_CONSUMER_CLIENT_OFFSET,
-                        Map.of(
-                                "topic",
-                                request.text("topic"),
-                                "group",
-                                group,
-                                "timestamp",
-                                request.text("timestamp"),
-                                "isForce",
-                                "true"))
-                .withBody(response.body());
+        Command reset = QueueTables.reset(group, request.text("topic"), request.number("timestamp"), response.body());
+        List<Registration> processes = new ArrayList<>();
+        for (ClientDirectory.Member member : members) {
+            if (!processes.addAll(context.relay().processes(group, member.id()))) {
+                throw new RefusedException(
+                        ResponseCode.CONSUMER_NOT_ONLINE,
+                        "client " + RefusedException.quote(member.id()) + " is reconnecting; repeat the reset");
+            }
+        }
         return FanOut.each(
-                        members,
+                        processes,
                         exchange.connection().loop(),
-                        member -> context.relay().send(member.id(), reset, Duration.ZERO))
+                        process -> context.relay()
+                                .send(process, reset, Duration.ZERO)
+                                .thenApply(sent -> {
+                                    if (sent.code() != ResponseCode.SUCCESS) {
+                                        throw new RefusedException(sent.code(), String.valueOf(sent.remark()));
+                                    }
+                                    return sent;
+                                }))
                 .thenApply(sent -> response);
     }
 }

@@ -3,16 +3,18 @@ package io.raftmq.broker.gateway.remoting.cluster;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayClientChanges;
 import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewayStatusRequest;
+import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,12 +23,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The RocketMQ clients connected to any node, and the members of their groups. A client is a member while any node has it, so
- * the death of one node causes no rebalance. Thread-safe.
+ * The RocketMQ clients connected to any node, and the members of their groups. Groups and subscriptions belong to the connection
+ * that announced them, since unrelated processes may have the same id. An id is a member while any connection to any node has
+ * announced the group, so the death of one node causes no rebalance. Thread-safe.
  */
 public final class ClientDirectory {
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -36,9 +42,9 @@ public final class ClientDirectory {
 
     private final int nodeId;
     private final LocalClients local = new LocalClients();
-    private final ClientClaims claims = new ClientClaims();
-    /** By client id, then by the node that reports it. All reports of one id have the same user. */
-    private final Map<String, SortedMap<Integer, GatewayClient>> reports = new HashMap<>();
+
+    /** By client id. The lists are immutable. */
+    private final Map<String, List<Registration>> registrations = new HashMap<>();
 
     private final Map<String, SortedMap<String, Member>> consumers = new HashMap<>();
     private final Map<String, SortedSet<String>> producers = new HashMap<>();
@@ -66,67 +72,89 @@ public final class ClientDirectory {
         consumers.keySet().forEach(listener);
     }
 
-    /** @throws RefusedException if another user has the client id, or the node has no memory for more subscriptions */
+    /**
+     * Replaces what the connection has announced.
+     *
+     * @throws RefusedException if the node has no memory for more subscriptions
+     */
     public void heartbeat(GatewayClient client, ClientConnection connection) {
         String id = client.getId();
-        boolean newConnection;
+        GatewayClient announced = client.toBuilder()
+                .setConnection(connection.number())
+                .setNameServerPort(connection.isNameServerPort())
+                .build();
+        boolean isNew;
         synchronized (this) {
-            newConnection = local.heard(claim(client), connection);
+            isNew = local.heard(announced, connection);
             report(nodeId, id, local.get(id));
         }
-        if (newConnection) {
-            connection.onClose(() -> closed(id, connection));
+        if (isNew) {
+            connection.onClose(() -> remove(id, connection.number()));
         }
     }
 
     /**
-     * Call this before acting on a client id that a request names.
+     * Call this before acting on a member that a request names by its id.
      *
      * @param user empty for an anonymous client
-     * @throws RefusedException if a connected client of another user has the id
+     * @throws RefusedException if only clients of other users have that id in the group
      */
-    public synchronized void requireOwner(String id, String user) {
-        GatewayClient owner = client(id);
-        if (owner != null && !owner.getUser().equals(user)) {
+    public synchronized void requireOwner(String group, String id, String user) {
+        List<Registration> known = consumers(group, id);
+        if (!known.isEmpty()
+                && known.stream().noneMatch(each -> each.client().getUser().equals(user))) {
             throw new RefusedException(
-                    ResponseCode.NO_PERMISSION,
-                    "client id " + RefusedException.quote(id)
-                            + " is in use by another user; give this client another instanceName");
+                            ResponseCode.NO_PERMISSION,
+                            "client id " + RefusedException.quote(id)
+                                    + " is in use by another user in this group; give this client another instanceName")
+                    .as(Refusal.Kind.DUPLICATE_CLIENT);
         }
     }
 
-    private GatewayClient claim(GatewayClient client) {
-        String id = client.getId();
-        requireOwner(id, client.getUser());
-        GatewayClient known = local.get(id);
-        if (known != null && !known.getUser().equals(client.getUser())) {
-            local.remove(id);
-        }
-        GatewayClient owner = client(id);
-        return client.toBuilder()
-                .setSinceMs(owner == null ? client.getChangedMs() : owner.getSinceMs())
-                .build();
-    }
-
-    private synchronized void closed(String id, ClientConnection connection) {
-        local.closed(id, connection);
+    private synchronized void remove(String id, long connection) {
+        local.remove(id, connection);
         report(nodeId, id, local.get(id));
     }
 
-    /** Takes a client out of a producer group, a consumer group, or both; an empty name matches none. */
-    public synchronized void unregister(String id, String producerGroup, String consumerGroup) {
-        GatewayClient known = local.get(id);
+    /** Takes a connection out of a producer group, a consumer group, or both; an empty name matches none. */
+    public void unregister(ClientConnection connection, String id, String producerGroup, String consumerGroup) {
+        change(
+                connection,
+                id,
+                known -> known.toBuilder()
+                        .clearProducerGroups()
+                        .addAllProducerGroups(known.getProducerGroupsList().stream()
+                                .filter(group -> !group.equals(producerGroup))
+                                .toList())
+                        .clearConsumers()
+                        .addAllConsumers(known.getConsumersList().stream()
+                                .filter(consumer -> !consumer.getGroup().equals(consumerGroup))
+                                .toList())
+                        .build());
+    }
+
+    /** Adds or replaces one subscription, if the connection has announced the group. */
+    public void resubscribe(ClientConnection connection, String group, GatewaySubscription subscription) {
+        change(connection, connection.clientId(), known -> {
+            GatewayClient.Builder client = known.toBuilder().setChangedMs(System.currentTimeMillis());
+            for (int i = 0; i < known.getConsumersCount(); i++) {
+                GatewayConsumer consumer = known.getConsumers(i);
+                if (consumer.getGroup().equals(group)) {
+                    SortedMap<String, GatewaySubscription> byTopic = new TreeMap<>();
+                    consumer.getSubscriptionsList().forEach(each -> byTopic.put(each.getTopic(), each));
+                    byTopic.put(subscription.getTopic(), subscription);
+                    client.setConsumers(
+                            i, consumer.toBuilder().clearSubscriptions().addAllSubscriptions(byTopic.values()));
+                }
+            }
+            return client.build();
+        });
+    }
+
+    private synchronized void change(ClientConnection connection, String id, UnaryOperator<GatewayClient> change) {
+        GatewayClient known = local.get(id, connection.number());
         if (known != null) {
-            local.update(known.toBuilder()
-                    .clearProducerGroups()
-                    .addAllProducerGroups(known.getProducerGroupsList().stream()
-                            .filter(group -> !group.equals(producerGroup))
-                            .toList())
-                    .clearConsumers()
-                    .addAllConsumers(known.getConsumersList().stream()
-                            .filter(consumer -> !consumer.getGroup().equals(consumerGroup))
-                            .toList())
-                    .build());
+            local.heard(change.apply(known), connection);
             report(nodeId, id, local.get(id));
         }
     }
@@ -141,55 +169,69 @@ public final class ClientDirectory {
         return consumers.getOrDefault(group, Collections.emptySortedMap()).get(clientId);
     }
 
+    /** The member as this connection has announced it; otherwise the one with the connection's id. */
+    public synchronized @Nullable Member member(String group, ClientConnection connection) {
+        GatewayClient own = local.get(connection.clientId(), connection.number());
+        GatewayConsumer consumer = own == null ? null : new Registration(nodeId, own).consumer(group);
+        return own == null || consumer == null ? member(group, connection.clientId()) : new Member(own, consumer);
+    }
+
+    /** The connections that have announced a consumer group under that id. */
+    public List<Registration> consumers(String group, String id) {
+        return connected(id).stream()
+                .filter(each -> each.consumer(group) != null)
+                .toList();
+    }
+
     public synchronized Set<String> consumerGroups() {
         return Set.copyOf(consumers.keySet());
     }
 
-    /** The ids of a producer group's clients, sorted. */
-    public synchronized List<String> producers(String group) {
-        return List.copyOf(producers.getOrDefault(group, Collections.emptySortedSet()));
+    /** The connections that have announced a producer group, sorted by client id. */
+    public synchronized List<Registration> producers(String group) {
+        return producers.getOrDefault(group, Collections.emptySortedSet()).stream()
+                .flatMap(id -> connected(id).stream())
+                .filter(each -> each.client().getProducerGroupsList().contains(group))
+                .toList();
     }
 
     public synchronized Set<String> producerGroups() {
         return Set.copyOf(producers.keySet());
     }
 
-    public synchronized @Nullable GatewayClient client(String id) {
-        SortedMap<Integer, GatewayClient> byNode = reports.get(id);
-        return byNode == null ? null : byNode.getOrDefault(nodeId, byNode.get(byNode.firstKey()));
+    /** The connections to any node that use this id. */
+    public synchronized List<Registration> connected(String id) {
+        return registrations.getOrDefault(id, List.of()).stream()
+                .filter(each -> each.node() != NO_NODE)
+                .toList();
     }
 
-    /** The clients that send heartbeats to this node. */
+    /** The connections that send heartbeats to this node. */
     public synchronized List<GatewayClient> localClients() {
-        return reports.values().stream()
-                .map(byNode -> byNode.get(nodeId))
-                .filter(Objects::nonNull)
+        return registrations.keySet().stream()
+                .flatMap(id -> local.get(id).stream())
                 .toList();
     }
 
-    /** The nodes that a client sends heartbeats to, in ascending order. */
-    public synchronized List<Integer> nodesOf(String id) {
-        return reports.getOrDefault(id, Collections.emptySortedMap()).keySet().stream()
-                .filter(node -> node != NO_NODE)
-                .toList();
+    /** Null unless the registration is of an open connection to this node. */
+    public synchronized @Nullable ClientConnection connection(Registration of) {
+        ClientConnection connection = of.node() == nodeId
+                ? local.connection(of.client().getId(), of.client().getConnection())
+                : null;
+        return connection != null && connection.isOpen() ? connection : null;
     }
 
-    /** An open connection of the client to this node, if it has one. */
-    public synchronized @Nullable ClientConnection connection(String id) {
-        return reports.getOrDefault(id, Collections.emptySortedMap()).containsKey(nodeId) ? local.connection(id) : null;
-    }
-
-    synchronized GatewayClientChanges changesSince(long run, long version) {
-        return local.changesSince(run, version);
+    synchronized GatewayClientChanges changesSince(GatewayStatusRequest known) {
+        return local.changesSince(known);
     }
 
     synchronized void apply(int node, GatewayClientChanges changes) {
-        changes.getChangedList().forEach(client -> report(node, client.getId(), client));
-        changes.getRemovedList().forEach(id -> report(node, id, null));
+        Map<String, List<GatewayClient>> changed =
+                changes.getChangedList().stream().collect(Collectors.groupingBy(GatewayClient::getId));
+        changed.forEach((id, clients) -> report(node, id, clients));
+        changes.getRemovedList().forEach(id -> report(node, id, List.of()));
         if (changes.getComplete()) {
-            keepOnly(
-                    node,
-                    changes.getChangedList().stream().map(GatewayClient::getId).collect(Collectors.toSet()));
+            keepOnly(node, changed.keySet());
         }
     }
 
@@ -197,73 +239,95 @@ public final class ClientDirectory {
         keepOnly(node, Set.of());
     }
 
-    /** The clients that only this node has stay members until they appear at any node, or until the deadline. */
+    /** The consumers that only this node has stay members until they appear at any node, or until the deadline. */
     synchronized void keepClientsOf(int node, long untilNanos) {
-        for (SortedMap<Integer, GatewayClient> byNode : List.copyOf(reports.values())) {
-            GatewayClient client = byNode.get(node);
-            if (client != null && nodesOf(client.getId()).size() == 1) {
-                orphanedUntilNanos.put(client.getId(), untilNanos);
-                report(NO_NODE, client.getId(), client);
+        for (String id : List.copyOf(registrations.keySet())) {
+            List<GatewayClient> elsewhere = clientsAt(id, other -> other != node && other != NO_NODE);
+            if (!without(clientsAt(id, other -> other == node), elsewhere).isEmpty()) {
+                orphanedUntilNanos.put(id, untilNanos);
+                report(NO_NODE, id, without(clientsAt(id, other -> other == node || other == NO_NODE), elsewhere));
             }
         }
     }
 
-    private void dropOrphan(String id) {
-        if (orphanedUntilNanos.remove(id) != null) {
-            report(NO_NODE, id, null);
-        }
+    private List<GatewayClient> clientsAt(String id, IntPredicate node) {
+        return registrations.getOrDefault(id, List.of()).stream()
+                .filter(each -> node.test(each.node()))
+                .map(Registration::client)
+                .distinct()
+                .toList();
+    }
+
+    /** Those that have consumer groups, and none in common with the others. */
+    private static List<GatewayClient> without(List<GatewayClient> clients, List<GatewayClient> others) {
+        Set<String> taken = others.stream()
+                .flatMap(other -> other.getConsumersList().stream())
+                .map(GatewayConsumer::getGroup)
+                .collect(Collectors.toSet());
+        return clients.stream()
+                .filter(client -> client.getConsumersCount() > 0
+                        && client.getConsumersList().stream()
+                                .noneMatch(consumer -> taken.contains(consumer.getGroup())))
+                .toList();
     }
 
     private void keepOnly(int node, Set<String> ids) {
-        List.copyOf(reports.keySet()).stream().filter(id -> !ids.contains(id)).forEach(id -> report(node, id, null));
+        List.copyOf(registrations.keySet()).stream()
+                .filter(id -> !ids.contains(id))
+                .forEach(id -> report(node, id, List.of()));
     }
 
-    /** Removes the clients whose heartbeats have stopped. */
+    /** Removes the registrations whose heartbeats have stopped. */
     synchronized void expire() {
         Map.copyOf(orphanedUntilNanos).forEach((id, until) -> {
             if (System.nanoTime() - until >= 0) {
-                dropOrphan(id);
+                orphanedUntilNanos.remove(id);
+                report(NO_NODE, id, List.of());
             }
         });
         if (System.nanoTime() - expiredNanos >= EXPIRE_EVERY_NANOS) {
             expiredNanos = System.nanoTime();
-            for (String id : local.silent()) {
-                local.remove(id);
-                report(nodeId, id, null);
-            }
+            local.silent().forEach(client -> remove(client.getId(), client.getConnection()));
         }
     }
 
-    private void report(int node, String id, @Nullable GatewayClient client) {
-        SortedMap<Integer, GatewayClient> byNode = claims.update(node, id, client);
-        SortedMap<Integer, GatewayClient> before = byNode.isEmpty() ? reports.remove(id) : reports.put(id, byNode);
-        if (!byNode.equals(before)) {
-            reindex(id, before == null ? List.of() : List.copyOf(before.values()), byNode);
+    /** Replaces a node's registrations of one id. */
+    private void report(int node, String id, List<GatewayClient> clients) {
+        List<Registration> before = registrations.getOrDefault(id, List.of());
+        List<Registration> after = Stream.concat(
+                        before.stream().filter(each -> each.node() != node),
+                        clients.stream().map(client -> new Registration(node, client)))
+                .sorted(Comparator.comparingInt(Registration::node))
+                .toList();
+        if (!after.equals(before)) {
+            registrations.compute(id, (key, old) -> after.isEmpty() ? null : after);
+            reindex(id, before, after);
         }
-        if (client != null && node != NO_NODE) {
-            dropOrphan(id);
+        if (node != NO_NODE && orphanedUntilNanos.containsKey(id)) {
+            report(NO_NODE, id, without(clientsAt(id, other -> other == NO_NODE), clients));
         }
     }
 
-    /** A client sends the same heartbeat to every node, so the newest report holds. */
-    private void reindex(String id, List<GatewayClient> before, SortedMap<Integer, GatewayClient> byNode) {
+    /** A client sends the same heartbeat to every node, so within a group the newest registration holds. */
+    private void reindex(String id, List<Registration> before, List<Registration> after) {
         Map<String, Member> now = new HashMap<>();
-        byNode.values().stream()
+        after.stream()
+                .map(Registration::client)
                 .sorted(Comparator.comparingLong(GatewayClient::getChangedMs))
                 .forEach(client -> client.getConsumersList()
                         .forEach(consumer -> now.put(consumer.getGroup(), new Member(client, consumer))));
         Set<String> groups = new HashSet<>(now.keySet());
-        for (GatewayClient client : before) {
-            client.getConsumersList().forEach(consumer -> groups.add(consumer.getGroup()));
-            client.getProducerGroupsList()
+        for (Registration each : before) {
+            each.client().getConsumersList().forEach(consumer -> groups.add(consumer.getGroup()));
+            each.client()
+                    .getProducerGroupsList()
                     .forEach(group -> producers.computeIfPresent(
                             group, (key, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids));
         }
-        byNode.values()
-                .forEach(client -> client.getProducerGroupsList()
-                        .forEach(group -> producers
-                                .computeIfAbsent(group, key -> new TreeSet<>())
-                                .add(id)));
+        after.forEach(each -> each.client()
+                .getProducerGroupsList()
+                .forEach(group ->
+                        producers.computeIfAbsent(group, key -> new TreeSet<>()).add(id)));
         for (String group : groups) {
             SortedMap<String, Member> members = consumers.computeIfAbsent(group, key -> new TreeMap<>());
             Member member = now.get(group);

@@ -163,7 +163,7 @@ public final class GatewayNodes implements AutoCloseable {
                         .setBrokerPort(self.brokerPort())
                         .setLeaving(!self.serving())
                         .addAllListeners(self.listeners())
-                        .setClients(clients.changesSince(request.getRun(), request.getVersion())))
+                        .setClients(clients.changesSince(request)))
                 .build();
     }
 
@@ -197,7 +197,10 @@ public final class GatewayNodes implements AutoCloseable {
         }
         state.inFlight = true;
         GatewayRequest request = GatewayRequest.newBuilder()
-                .setStatus(GatewayStatusRequest.newBuilder().setRun(state.run).setVersion(state.version))
+                .setStatus(GatewayStatusRequest.newBuilder()
+                        .setRun(state.run)
+                        .setVersion(state.version)
+                        .setByConnection(true))
                 .build();
         var unused = peers.call(id, request, TIMEOUT)
                 .whenCompleteAsync(
@@ -256,7 +259,7 @@ public final class GatewayNodes implements AutoCloseable {
         return Duration.ofSeconds(isBehindSharedAddress() ? 35 : 10);
     }
 
-    private boolean isBehindSharedAddress() {
+    boolean isBehindSharedAddress() {
         return !node.config().rocketMq().sharedAddress().isEmpty();
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 
 /** JSON bodies of requests and responses. Size, nesting and the number of tokens are bounded. */
 public final class JsonBody {
@@ -44,6 +45,19 @@ public final class JsonBody {
             return body;
         } catch (IOException e) {
             throw refusal(request, "is not valid JSON, or is nested too deeply");
+        }
+    }
+
+    /** The value of the last field of that name in a body that need not be JSON elsewhere; an empty object if there is none. */
+    public static JsonNode field(Command command, String name) {
+        byte[] body = command.body();
+        String label = '"' + name + "\":";
+        int at = body.length > MAX_BYTES ? -1 : new String(body, StandardCharsets.ISO_8859_1).lastIndexOf(label);
+        int start = at + label.length();
+        try {
+            return at < 0 ? object() : MAPPER.readTree(body, start, body.length - start);
+        } catch (IOException malformed) {
+            return object();
         }
     }
 

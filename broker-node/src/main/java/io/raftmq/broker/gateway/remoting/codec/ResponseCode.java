@@ -16,6 +16,7 @@ public final class ResponseCode {
     public static final int QUERY_NOT_FOUND = 22;
     public static final int SUBSCRIPTION_PARSE_FAILED = 23;
     public static final int SUBSCRIPTION_NOT_EXIST = 24;
+    public static final int SUBSCRIPTION_NOT_LATEST = 25;
     public static final int SUBSCRIPTION_GROUP_NOT_EXIST = 26;
     public static final int INVALID_PARAMETER = 29;
     public static final int CONSUMER_NOT_ONLINE = 206;

@@ -28,9 +28,9 @@ final class AssignmentHandlers {
 
     private AssignmentHandlers() {}
 
-    static void register(CommandTable table, GatewayContext context) {
+    static void register(CommandTable table, GatewayContext context, MembershipHandlers membership) {
         table.register(CHECK_CLIENT_CONFIG, AssignmentHandlers::checkSubscription);
-        table.register(QUERY_ASSIGNMENT, exchange -> assignment(context, exchange));
+        table.register(QUERY_ASSIGNMENT, exchange -> assignment(context, membership, exchange));
         POP.forEach(code -> table.register(code, exchange -> {
             throw new RefusedException(
                     ResponseCode.NOT_SUPPORTED,
@@ -45,12 +45,13 @@ final class AssignmentHandlers {
         return CompletableFuture.completedFuture(exchange.request().success());
     }
 
-    private static CompletableFuture<Command> assignment(GatewayContext context, Exchange exchange) {
+    private static CompletableFuture<Command> assignment(
+            GatewayContext context, MembershipHandlers membership, Exchange exchange) {
         JsonNode request = JsonBody.read(exchange.request());
         String topic = Heartbeats.name(request, "topic");
         String group = Heartbeats.name(request, "consumerGroup");
         String client = Heartbeats.name(request, "clientId");
-        List<String> members = MembershipHandlers.memberIds(context, exchange, group);
+        List<String> members = membership.memberIds(exchange, group, client);
         List<String> sharing = request.path("messageModel").asText().equals("BROADCASTING") ? List.of(client) : members;
         return queues(context, exchange, group, topic).thenApply(count -> {
             ObjectNode body = JsonBody.object();

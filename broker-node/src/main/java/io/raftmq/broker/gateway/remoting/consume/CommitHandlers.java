@@ -36,6 +36,8 @@ final class CommitHandlers {
     private final GroupReporter reporter;
     private final Rebalances rebalances;
     private final PushGroups pushGroups;
+    private final Cohorts cohorts;
+    private final StalledResets resets;
     private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
     CommitHandlers(
@@ -43,7 +45,11 @@ final class CommitHandlers {
             QueueCalls queues,
             GroupReporter reporter,
             Rebalances rebalances,
-            PushGroups pushGroups) {
+            PushGroups pushGroups,
+            Cohorts cohorts,
+            StalledResets resets) {
+        this.cohorts = cohorts;
+        this.resets = resets;
         this.context = context;
         this.queues = queues;
         this.reporter = reporter;
@@ -95,7 +101,7 @@ final class CommitHandlers {
         String client = exchange.connection().clientId();
         return client.isEmpty()
                 ? context.clients().members(group).stream().findFirst().orElse(null)
-                : context.clients().member(group, client);
+                : context.clients().member(group, exchange.connection());
     }
 
     /** Where a group without an offset starts. After QUERY_NOT_FOUND the client decides by its own settings. */
@@ -142,8 +148,12 @@ final class CommitHandlers {
         ClassicQueueRequest commit = QueueCalls.request(action, group, topic, request.integer("queueId"))
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
+                .setFromStart(action == ClassicAction.CLASSIC_ADVANCE
+                        && PullPositions.isAwaited(exchange, group, topic, request.integer("queueId")))
+                .setOnlyIfHolder(cohorts.standsBy(group, client, request.text("topic")))
                 .build();
         return queues.call(exchange, commit, TIMEOUT).thenApply(queue -> {
+            resets.observe(exchange, topic, commit, queue);
             if (action != ClassicAction.CLASSIC_ADVANCE) {
                 reporter.committed(group, topic.name());
             }

@@ -13,7 +13,9 @@ public final class ConsumeHandlers {
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
         PushGroups pushGroups = new PushGroups(System::nanoTime);
+        Cohorts cohorts = new Cohorts();
         context.clients().onGroupChange(group -> {
+            cohorts.changed(group, context.clients().members(group));
             pushGroups.changed(group, context.clients().members(group));
             subscriptions.changed(group);
             reporter.membersChanged(group);
@@ -22,12 +24,16 @@ public final class ConsumeHandlers {
 
         QueueCalls queues = new QueueCalls();
         ReadAhead readAhead = new ReadAhead();
-        new MembershipHandlers(context, queues).register(table);
-        new CommitHandlers(context, queues, reporter, rebalances, pushGroups).register(table);
-        new LockHandlers(context, queues, rebalances, readAhead).register(table);
+        SubscriptionVersions versions = new SubscriptionVersions(context.clients());
+        StalledResets resets = new StalledResets(rebalances);
+        MembershipHandlers membership = new MembershipHandlers(context, queues, versions, cohorts);
+        membership.register(table);
+        new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, resets).register(table);
+        new LockHandlers(context, queues, rebalances, readAhead, resets).register(table);
         OffsetHandlers.register(table, context);
-        AssignmentHandlers.register(table, context);
-        PullHandler pull = new PullHandler(context, subscriptions, queues, rebalances, readAhead);
+        AssignmentHandlers.register(table, context, membership);
+        PullHandler pull = new PullHandler(
+                context, subscriptions, versions, cohorts, new PullPositions(context, queues, rebalances), readAhead);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
     }

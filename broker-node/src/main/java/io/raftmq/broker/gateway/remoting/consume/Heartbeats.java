@@ -2,7 +2,6 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.proto.GatewayClient;
@@ -19,8 +18,7 @@ final class Heartbeats {
 
     private Heartbeats() {}
 
-    static GatewayClient read(Command request, String address, long nowMs) {
-        JsonNode body = JsonBody.read(request);
+    static GatewayClient read(Command request, JsonNode body, String address, long nowMs) {
         SortedSet<String> producers = new TreeSet<>();
         body.path("producerDataSet").forEach(producer -> producers.add(name(producer, "groupName")));
         SortedMap<String, GatewayConsumer> consumers = new TreeMap<>();

@@ -36,13 +36,20 @@ final class LockHandlers {
     private final QueueCalls queues;
     private final Rebalances rebalances;
     private final ReadAhead readAhead;
+    private final StalledResets resets;
 
     /** @param broker either of the route's names; the response must repeat it */
     private record Queue(String broker, String topic, int id) {}
 
     private record Batch(String group, String client, List<Queue> queues) {}
 
-    LockHandlers(GatewayContext context, QueueCalls queues, Rebalances rebalances, ReadAhead readAhead) {
+    LockHandlers(
+            GatewayContext context,
+            QueueCalls queues,
+            Rebalances rebalances,
+            ReadAhead readAhead,
+            StalledResets resets) {
+        this.resets = resets;
         this.context = context;
         this.queues = queues;
         this.rebalances = rebalances;
@@ -104,8 +111,10 @@ final class LockHandlers {
                         ClassicQueueRequest request = QueueCalls.request(action, batch.group(), topic.get(), queue.id())
                                 .setClientId(batch.client())
                                 .build();
-                        return queues.call(exchange, request, timeout)
-                                .thenApply(state -> state.getLockHolder().equals(batch.client()));
+                        return queues.call(exchange, request, timeout).thenApply(state -> {
+                            resets.observe(exchange, topic.get(), request, state);
+                            return state.getLockHolder().equals(batch.client());
+                        });
                     }));
         }
         return Futures.all(held);
@@ -122,7 +131,7 @@ final class LockHandlers {
         JsonNode body = JsonBody.read(exchange.request());
         String group = GroupAccess.require(exchange, Heartbeats.name(body, "consumerGroup"));
         String client = Heartbeats.name(body, "clientId");
-        context.clients().requireOwner(client, exchange.userName());
+        context.clients().requireOwner(group, client, exchange.userName());
         if (body.path("mqSet").size() > MAX_QUEUES) {
             throw new RefusedException(
                     ResponseCode.INVALID_PARAMETER, "a request locks at most " + MAX_QUEUES + " queues");

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
@@ -11,10 +12,15 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.broker.gateway.remoting.session.RefusalReporter;
+import io.raftmq.broker.gateway.remoting.session.Refusals;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Heartbeats, and the member lists from which consumers divide a topic's queues among themselves. */
@@ -29,8 +35,16 @@ final class MembershipHandlers {
     private final GatewayContext context;
     private final ClientDirectory clients;
     private final QueueCalls queues;
+    private final SubscriptionVersions versions;
+    private final Cohorts cohorts;
+    private final RefusalReporter reporter;
+    private final DuplicateIds duplicates;
 
-    MembershipHandlers(GatewayContext context, QueueCalls queues) {
+    MembershipHandlers(GatewayContext context, QueueCalls queues, SubscriptionVersions versions, Cohorts cohorts) {
+        this.versions = versions;
+        this.cohorts = cohorts;
+        this.reporter = new RefusalReporter(context.node().refusals());
+        this.duplicates = new DuplicateIds(context, reporter);
         this.queues = queues;
         this.context = context;
         this.clients = context.clients();
@@ -42,18 +56,42 @@ final class MembershipHandlers {
         table.register(GET_CONSUMER_LIST_BY_GROUP, this::members);
     }
 
+    /** A group that is refused does not keep the client's other groups from being registered. */
     private CompletableFuture<Command> heartbeat(Exchange exchange) {
         ClientConnection connection = exchange.connection();
-        GatewayClient client = Heartbeats.read(exchange.request(), connection.address(), System.currentTimeMillis());
-        client.getConsumersList().forEach(consumer -> requireGrants(exchange, consumer));
+        Command request = exchange.request();
+        JsonNode body = JsonBody.read(request);
+        GatewayClient client = Heartbeats.read(request, body, connection.address(), System.currentTimeMillis());
+        Command response = request.success();
+        SortedMap<String, GatewayConsumer> accepted = new TreeMap<>();
+        for (GatewayConsumer consumer : client.getConsumersList()) {
+            try {
+                requireGrants(exchange, consumer);
+                clients.requireOwner(consumer.getGroup(), client.getId(), exchange.userName());
+                accepted.put(consumer.getGroup(), consumer);
+            } catch (RefusedException refused) {
+                context.counters().refused().increment();
+                reporter.report(
+                        RefusalReporter.kind(refused),
+                        consumer.getGroup(),
+                        "",
+                        client.getId(),
+                        "heartbeat: " + refused.getMessage());
+                response = Refusals.response(request, refused);
+            }
+        }
         clients.heartbeat(
                 client.toBuilder()
+                        .clearConsumers()
+                        .addAllConsumers(accepted.values())
                         .setUser(exchange.userName())
                         .setListener(connection.listener().name())
                         .build(),
                 connection);
         connection.nameClient(client.getId());
-        return CompletableFuture.completedFuture(exchange.request().success());
+        versions.heard(connection, body, accepted.keySet());
+        accepted.values().forEach(consumer -> duplicates.check(client.getId(), consumer));
+        return CompletableFuture.completedFuture(response);
     }
 
     /** The subscriptions are registered with the node's permissions, so they are checked here. */
@@ -71,23 +109,27 @@ final class MembershipHandlers {
         if (!group.isEmpty()) {
             exchange.requireGroup(group);
         }
-        clients.requireOwner(request.text("clientID"), exchange.userName());
+        clients.requireOwner(group, request.text("clientID"), exchange.userName());
         // The members that take its queues over must find its last commits.
         return queues.awaitEarlier(exchange, AWAIT_COMMITS_MS).thenApply(done -> {
-            clients.unregister(request.text("clientID"), request.text("producerGroup", ""), group);
+            clients.unregister(
+                    exchange.connection(), request.text("clientID"), request.text("producerGroup", ""), group);
             return request.success();
         });
     }
 
     private CompletableFuture<Command> members(Exchange exchange) {
         ObjectNode body = JsonBody.object();
-        memberIds(context, exchange, exchange.request().text("consumerGroup"))
+        memberIds(
+                        exchange,
+                        exchange.request().text("consumerGroup"),
+                        exchange.connection().clientId())
                 .forEach(body.putArray("consumerIdList")::add);
         return CompletableFuture.completedFuture(exchange.request().success().withBody(JsonBody.write(body)));
     }
 
     /** Sorted. After an error a client keeps its queues, whereas a short list would give a queue two owners. */
-    static List<String> memberIds(GatewayContext context, Exchange exchange, String group) {
+    List<String> memberIds(Exchange exchange, String group, String asker) {
         GroupAccess.require(exchange, group);
         if (!context.nodes().hasHeardFromAll()) {
             throw new RefusedException(
@@ -98,8 +140,9 @@ final class MembershipHandlers {
                 .toList();
         if (ids.isEmpty()) {
             throw new RefusedException(
-                    ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + RefusedException.quote(group));
+                            ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + RefusedException.quote(group))
+                    .as(Refusal.Kind.UNAVAILABLE);
         }
-        return ids;
+        return cohorts.peers(group, asker).orElse(ids);
     }
 }

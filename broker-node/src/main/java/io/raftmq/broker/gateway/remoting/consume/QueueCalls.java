@@ -3,8 +3,11 @@ package io.raftmq.broker.gateway.remoting.consume;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
@@ -23,6 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class QueueCalls {
     private static final int BUSY_RETRY_MS = 50;
+
+    /** A request that is still refused so near its deadline fails with the partition's reason, which a timeout would hide. */
+    private static final Duration GIVE_UP_BEFORE = Duration.ofSeconds(1);
 
     /** The last request for each queue. The inner maps belong to their connections' event loops. */
     private final Map<ClientConnection, Map<Queue, CompletableFuture<?>>> pending = new ConcurrentHashMap<>();
@@ -55,6 +61,14 @@ final class QueueCalls {
                 });
     }
 
+    CompletableFuture<ClassicQueueResponse> query(
+            Exchange exchange, String group, Topic topic, int partition, Duration timeout) {
+        return call(
+                exchange,
+                request(ClassicAction.CLASSIC_QUERY, group, topic, partition).build(),
+                timeout);
+    }
+
     /** Completes once the connection's earlier requests have ended, or after the limit. */
     CompletableFuture<?> awaitEarlier(Exchange exchange, int limitMs) {
         Map<Queue, CompletableFuture<?>> last = pending.get(exchange.connection());
@@ -79,6 +93,12 @@ final class QueueCalls {
                 .exceptionallyCompose(thrown -> {
                     if (Futures.code(thrown) != ErrorCode.BUSY) {
                         throw Futures.rethrow(thrown);
+                    }
+                    if (deadline - System.nanoTime() < GIVE_UP_BEFORE.toNanos()) {
+                        throw new RefusedException(
+                                        ResponseCode.SYSTEM_BUSY,
+                                        String.valueOf(Futures.cause(thrown).getMessage()))
+                                .as(Refusal.Kind.LIMIT);
                     }
                     return exchange.after(BUSY_RETRY_MS).thenCompose(due -> attempt(exchange, request, deadline));
                 });

@@ -2,7 +2,6 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.gateway.common.TopicNames;
-import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Tells consumers to rebalance. Otherwise they would do so only every 20 s. Thread-safe; its state belongs to one event loop. */
 final class Rebalances {
@@ -27,6 +27,9 @@ final class Rebalances {
      * a rebalance only helps after the client's next route poll, which is up to 30 s away.
      */
     private static final List<Integer> NEW_QUEUE_SECONDS = List.of(0, 1, 2, 5, 10, 15, 20, 25, 31);
+
+    /** A client drops a queue up to 10 s after its offset moved, and takes it up again only in a rebalance. */
+    private static final int QUEUE_DROPPED_MS = 11_000;
 
     private static final int RETRY_MS = 1_000;
     private static final int MAX_REMINDERS = 10_000;
@@ -57,9 +60,15 @@ final class Rebalances {
         coalesce(
                 unlocked,
                 group,
-                () -> context.clients().members(group).forEach(member -> {
-                    var unused = context.relay().send(member.id(), notice(group), Duration.ZERO);
-                }));
+                () -> context.clients().members(group).stream()
+                        .flatMap(member -> context.relay().processes(group, member.id()).stream())
+                        .forEach(process -> {
+                            var unused = context.relay().send(process, notice(group), Duration.ZERO);
+                        }));
+    }
+
+    void queueDropped(ClientConnection connection, String group) {
+        remind(connection, group, QUEUE_DROPPED_MS);
     }
 
     /** Tells one client, after a delay. */
@@ -119,12 +128,10 @@ final class Rebalances {
     }
 
     private void notifyConnected(String group) {
-        for (Member member : context.clients().members(group)) {
-            ClientConnection connection = context.clients().connection(member.id());
-            if (connection != null) {
-                connection.sendOneWay(notice(group));
-            }
-        }
+        context.clients().members(group).stream()
+                .flatMap(member -> context.clients().consumers(group, member.id()).stream())
+                .flatMap(each -> Stream.ofNullable(context.clients().connection(each)))
+                .forEach(connection -> connection.sendOneWay(notice(group)));
     }
 
     private static Command notice(String group) {

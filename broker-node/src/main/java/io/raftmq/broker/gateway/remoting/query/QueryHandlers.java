@@ -129,7 +129,7 @@ public final class QueryHandlers {
                 Map.of("consumerGroup", group, "clientId", clientId, "msgId", id, "brokerName", Routes.BROKER));
         return encoded(exchange, HexFormat.fromHexDigitsToLong(id, id.length() - OFFSET_DIGITS, id.length()))
                 .thenCompose(message ->
-                        exchange.onLoop(context.relay().send(clientId, relayed.withBody(message), CLIENT_TIMEOUT)))
+                        exchange.onLoop(context.relay().send(member, relayed.withBody(message), CLIENT_TIMEOUT)))
                 .thenApply(response -> request.response(response.code())
                         .withRemark(Objects.requireNonNullElse(response.remark(), ""))
                         .withBody(response.body()));

@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.remoting.codec.PropertyText;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import java.net.InetSocketAddress;
@@ -22,6 +23,8 @@ final class ReplyHandler implements CommandHandler {
     static final int SEND_REPLY_MESSAGE_V2 = 325;
 
     private static final int PUSH_REPLY_MESSAGE_TO_CLIENT = 326;
+    private static final String REPLY_TO_CLIENT = "REPLY_TO_CLIENT";
+    private static final String CORRELATION_ID = "CORRELATION_ID";
     private static final int RETRY_MS = 50;
 
     /** A reply can be faster than the news of its requester's first heartbeat to another node. */
@@ -33,12 +36,21 @@ final class ReplyHandler implements CommandHandler {
         this.context = context;
     }
 
+    /** If the message is a request of its sender's own, and not one that it passes on, its reply will go to this connection. */
+    static void noteRequest(GatewayContext context, ClientConnection connection, SendHeader header) {
+        String correlationId = header.properties().get(CORRELATION_ID);
+        if (correlationId != null
+                && connection.clientId().equals(header.properties().get(REPLY_TO_CLIENT))) {
+            context.relay().expectReply(connection, correlationId);
+        }
+    }
+
     @Override
     public CompletableFuture<Command> handle(Exchange exchange) {
         SendHeader header = SendHeader.read(exchange.request());
         exchange.requireSend(header.topic());
         String replyTopic = context.settings().clusterName() + "_REPLY_TOPIC";
-        String requester = header.properties().get("REPLY_TO_CLIENT");
+        String requester = header.properties().get(REPLY_TO_CLIENT);
         if (requester == null
                 || !(header.topic().equals(replyTopic) || header.topic().endsWith("%" + replyTopic))) {
             throw new RefusedException(
@@ -46,7 +58,12 @@ final class ReplyHandler implements CommandHandler {
                     "a reply needs the topic " + replyTopic
                             + " and the property REPLY_TO_CLIENT; create it with MessageUtil.createReplyMessage");
         }
-        return push(exchange, requester, reply(exchange, header), System.nanoTime() + WAIT_FOR_REQUESTER.toNanos())
+        return push(
+                        exchange,
+                        requester,
+                        header.properties().getOrDefault(CORRELATION_ID, ""),
+                        reply(exchange, header),
+                        System.nanoTime() + WAIT_FOR_REQUESTER.toNanos())
                 .thenApply(pushed -> exchange.request()
                         .success()
                         .withFields(Map.of(
@@ -83,9 +100,9 @@ final class ReplyHandler implements CommandHandler {
     }
 
     /** One-way: a client confirms every reply, even one that it no longer waits for, so its response would add nothing. */
-    private CompletableFuture<Boolean> push(Exchange exchange, String requester, Command reply, long deadlineNanos) {
-        return exchange.onLoop(context.relay().send(requester, reply, Duration.ZERO))
-                .handle((sent, thrown) -> thrown == null && sent.code() == ResponseCode.SUCCESS)
+    private CompletableFuture<Boolean> push(
+            Exchange exchange, String requester, String correlationId, Command reply, long deadlineNanos) {
+        return exchange.onLoop(context.relay().reply(requester, correlationId, reply))
                 .thenCompose(sent -> {
                     if (sent) {
                         return CompletableFuture.completedFuture(true);
@@ -96,7 +113,8 @@ final class ReplyHandler implements CommandHandler {
                                 "the reply was not delivered: client " + RefusedException.quote(requester)
                                         + " is not connected or is not reading");
                     }
-                    return exchange.after(RETRY_MS).thenCompose(due -> push(exchange, requester, reply, deadlineNanos));
+                    return exchange.after(RETRY_MS)
+                            .thenCompose(due -> push(exchange, requester, correlationId, reply, deadlineNanos));
                 });
     }
 }

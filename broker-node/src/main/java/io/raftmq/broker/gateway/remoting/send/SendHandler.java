@@ -50,6 +50,7 @@ final class SendHandler implements CommandHandler {
         requireOpenTopic(sent);
         SendHeader header = GroupTopics.isExhausted(sent) ? sent.asDeadLetter() : sent;
         exchange.requireSend(TopicNames.toNative(header.topic()));
+        ReplyHandler.noteRequest(context, exchange.connection(), header);
         return context.topics()
                 .findOrCreate(exchange, header.topic(), header.defaultQueues())
                 .thenCompose(topic ->

@@ -7,6 +7,7 @@ import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
@@ -17,7 +18,6 @@ import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatch;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsResponse;
-import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.TransactionCheck;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
@@ -119,22 +119,19 @@ final class TransactionChecks {
     }
 
     /** In random order, so that a producer that ignores checks does not get the same one every time. */
-    private Map<String, ArrayDeque<String>> producersByUser(String group) {
-        List<String> ids = new ArrayList<>(context.clients().producers(group));
-        Collections.shuffle(ids);
-        Map<String, ArrayDeque<String>> byUser = new LinkedHashMap<>();
-        for (String id : ids) {
-            GatewayClient client = context.clients().client(id);
-            if (client != null) {
-                byUser.computeIfAbsent(client.getUser(), user -> new ArrayDeque<>())
-                        .add(id);
-            }
-        }
+    private Map<String, ArrayDeque<Registration>> producersByUser(String group) {
+        List<Registration> producers =
+                new ArrayList<>(context.relay().reachable(context.clients().producers(group)));
+        Collections.shuffle(producers);
+        Map<String, ArrayDeque<Registration>> byUser = new LinkedHashMap<>();
+        producers.forEach(each -> byUser.computeIfAbsent(each.client().getUser(), user -> new ArrayDeque<>())
+                .add(each));
         return byUser;
     }
 
     /** @param userName empty for anonymous producers */
-    private CompletableFuture<Boolean> checkAs(String userName, ArrayDeque<String> producers, Topic topic, Due due) {
+    private CompletableFuture<Boolean> checkAs(
+            String userName, ArrayDeque<Registration> producers, Topic topic, Due due) {
         Principal principal = null;
         if (!userName.isEmpty()) {
             MetadataImage image = context.node().api().image();
@@ -165,11 +162,15 @@ final class TransactionChecks {
         private final Topic topic;
         private final Due due;
         private final Response<CheckTransactionsResponse> response;
-        private final ArrayDeque<String> producers;
+        private final ArrayDeque<Registration> producers;
         private int decodedBatch = -1;
         private List<MessageRecord> decoded = List.of();
 
-        Delivery(Topic topic, Due due, Response<CheckTransactionsResponse> response, ArrayDeque<String> producers) {
+        Delivery(
+                Topic topic,
+                Due due,
+                Response<CheckTransactionsResponse> response,
+                ArrayDeque<Registration> producers) {
             this.topic = topic;
             this.due = due;
             this.response = response;
@@ -181,7 +182,7 @@ final class TransactionChecks {
             if (index == response.header().getChecksCount() || producers.isEmpty()) {
                 return CompletableFuture.completedFuture(true);
             }
-            String producer = producers.remove();
+            Registration producer = producers.remove();
             return context.relay()
                     .send(producer, request(response.header().getChecks(index), producer), Duration.ZERO)
                     .handle((sent, thrown) -> thrown == null && sent.code() == ResponseCode.SUCCESS)
@@ -195,9 +196,8 @@ final class TransactionChecks {
                             loop);
         }
 
-        private Command request(TransactionCheck check, String producer) {
-            GatewayClient client = context.clients().client(producer);
-            StoredMessageWriter writer = context.writer(client == null ? "" : client.getListener());
+        private Command request(TransactionCheck check, Registration producer) {
+            StoredMessageWriter writer = context.writer(producer.client().getListener());
             var place = new StoredMessageWriter.Place(
                     TopicNames.toClient(topic.name()),
                     topic.uid(),

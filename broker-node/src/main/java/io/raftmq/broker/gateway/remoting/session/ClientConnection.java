@@ -13,12 +13,14 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.net.Connection;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The connection of a RocketMQ client. Thread-safe; its state belongs to its event loop. */
 public final class ClientConnection {
@@ -29,6 +31,10 @@ public final class ClientConnection {
 
     private static final int SMALL_BODY = 4 << 10;
 
+    /** Starts at random, so that other nodes do not take a connection for one from before a restart. */
+    private static final AtomicLong LAST_NUMBER = new AtomicLong(new SecureRandom().nextLong() >>> 2);
+
+    private final long number = LAST_NUMBER.incrementAndGet();
     private final Channel channel;
     private final Connection limits;
     private final boolean nameServerPort;
@@ -47,6 +53,11 @@ public final class ClientConnection {
         this.nameServerPort = nameServerPort;
         this.remote = (InetSocketAddress) channel.remoteAddress();
         this.address = remote.getAddress().getHostAddress() + ":" + remote.getPort();
+    }
+
+    /** Identifies it on this node; never 0. */
+    public long number() {
+        return number;
     }
 
     public EventLoop loop() {

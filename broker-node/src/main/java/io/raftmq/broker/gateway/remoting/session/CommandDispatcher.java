@@ -1,13 +1,16 @@
 package io.raftmq.broker.gateway.remoting.session;
 
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.Workers;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.meta.record.FeatureLevel;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Takes each request through the node's limits and authentication to its handler, and sends exactly one response. */
 public final class CommandDispatcher {
@@ -17,6 +20,7 @@ public final class CommandDispatcher {
     private final CommandTable table;
     private final Workers workers;
     private final GatewayCounters counters;
+    private final RefusalReporter reporter;
     private final Admission.Shared admissions;
 
     public CommandDispatcher(GatewayServices node, CommandTable table, Workers workers, GatewayCounters counters) {
@@ -24,6 +28,7 @@ public final class CommandDispatcher {
         this.table = table;
         this.workers = workers;
         this.counters = counters;
+        this.reporter = new RefusalReporter(node.refusals());
         this.admissions = new Admission.Shared(node);
     }
 
@@ -40,8 +45,13 @@ public final class CommandDispatcher {
         }
         counters.requests().increment();
         RefusedException refusal = connection.take(bytes) ? arrived.refusal() : Refusals.memoryFull();
-        CompletableFuture<Command> response =
-                refusal == null ? serve(connection, admission, request) : CompletableFuture.failedFuture(refusal);
+        CompletableFuture<Command> response = authenticate(admission, request, refusal)
+                .whenComplete((user, thrown) -> {
+                    if (thrown != null) {
+                        reporter.notAdmitted(connection, request, thrown);
+                    }
+                })
+                .thenCompose(user -> handle(new Exchange(node, workers, connection, request, user.orElse(null))));
         long arrivedNanos = System.nanoTime();
         var unused = response.whenComplete((done, thrown) -> {
             if (thrown != null) {
@@ -59,12 +69,14 @@ public final class CommandDispatcher {
         });
     }
 
-    private CompletableFuture<Command> serve(ClientConnection connection, Admission admission, Command request) {
+    private CompletableFuture<Optional<Principal>> authenticate(
+            Admission admission, Command request, @Nullable RefusedException refusal) {
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
         try {
             requireFeatureLevel();
-            return admission
-                    .authenticate(request)
-                    .thenCompose(user -> handle(new Exchange(node, workers, connection, request, user.orElse(null))));
+            return admission.authenticate(request);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -79,7 +91,12 @@ public final class CommandDispatcher {
         }
         return CompletableFuture.completedFuture(exchange)
                 .thenCompose(handler::handle)
-                .whenComplete((done, thrown) -> exchange.release());
+                .whenComplete((done, thrown) -> {
+                    exchange.release();
+                    if (thrown != null) {
+                        reporter.failed(exchange, thrown);
+                    }
+                });
     }
 
     private void requireFeatureLevel() {

@@ -27,6 +27,7 @@ public final class Exchange {
     private final @Nullable Principal user;
     private final AtomicLong reserved = new AtomicLong();
     private volatile boolean released;
+    private String group = "";
 
     Exchange(
             GatewayServices node,
@@ -138,7 +139,13 @@ public final class Exchange {
         require(rights -> rights.mayReceiveFrom(topic), "receive from topic", topic, "--receive");
     }
 
+    /** The group that the request was last checked for; empty if none. */
+    String group() {
+        return group;
+    }
+
     public void requireGroup(String group) {
+        this.group = group;
         require(rights -> rights.mayBe(group), "act as group", group, "--group");
     }
 

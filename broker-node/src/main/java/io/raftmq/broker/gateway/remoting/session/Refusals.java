@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.ErrorCode;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,16 +19,24 @@ public final class Refusals {
     private static final int QUERY_CONSUMER_OFFSET = 14;
     private static final Duration AFTER_QUERY_TIMEOUT = Duration.ofSeconds(6);
 
+    private static final int FIRST_5X_VERSION = 413;
+    private static final Set<Integer> ANSWERS =
+            Set.of(ResponseCode.SUCCESS, ResponseCode.QUERY_NOT_FOUND, ResponseCode.TOPIC_NOT_EXIST);
+
     private Refusals() {}
 
     /**
      * How long after its request a response may be sent at the earliest. A 4.x client takes any error response to an offset query
-     * for "no offset" and skips its backlog. After a timeout (5 s) it asks again, so a transient error must arrive too late.
+     * for "no offset" and skips its backlog. After a timeout (5 s) it asks again, so an error must arrive too late.
      */
     static Duration notBefore(Command request, Command response) {
+        if (request.code() != QUERY_CONSUMER_OFFSET) {
+            return Duration.ZERO;
+        }
         boolean isTransient =
                 response.code() == ResponseCode.SYSTEM_BUSY || response.code() == ResponseCode.SERVICE_NOT_AVAILABLE;
-        return isTransient && request.code() == QUERY_CONSUMER_OFFSET ? AFTER_QUERY_TIMEOUT : Duration.ZERO;
+        boolean misread = request.version() < FIRST_5X_VERSION && !ANSWERS.contains(response.code());
+        return isTransient || misread ? AFTER_QUERY_TIMEOUT : Duration.ZERO;
     }
 
     static RefusedException memoryFull() {

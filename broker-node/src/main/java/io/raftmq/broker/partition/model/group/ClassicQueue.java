@@ -42,6 +42,10 @@ public record ClassicQueue(long offset, long resets, boolean resetPending, Strin
         return new ClassicQueue(offset, resets, resetPending, client);
     }
 
+    public ClassicQueue resetTo(long newOffset) {
+        return new ClassicQueue(newOffset, resets + 1, true, holder);
+    }
+
     public ClassicQueue resetSeen() {
         return new ClassicQueue(offset, resets, false, holder);
     }

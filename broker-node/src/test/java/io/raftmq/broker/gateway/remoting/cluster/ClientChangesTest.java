@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayClientChanges;
 import io.raftmq.client.wire.proto.GatewayConsumer;
+import io.raftmq.client.wire.proto.GatewayStatusRequest;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,11 @@ class ClientChangesTest {
         }
 
         GatewayClientChanges poll() {
-            last = clients.changesSince(last.getRun(), last.getVersion());
+            last = clients.changesSince(GatewayStatusRequest.newBuilder()
+                    .setRun(last.getRun())
+                    .setVersion(last.getVersion())
+                    .setByConnection(true)
+                    .build());
             directory.apply(id, last);
             return last;
         }
@@ -67,21 +72,23 @@ class ClientChangesTest {
         two.heartbeat("a", "*");
         assertThat(two.poll().getChangedList()).isEmpty();
 
-        two.clients.closed("b", null);
+        two.clients.remove("b", 0);
         two.heartbeat("c", "*");
         GatewayClientChanges changes = two.poll();
         assertThat(changes.getComplete()).isFalse();
         assertThat(changes.getChangedList()).map(GatewayClient::getId).containsExactly("c");
         assertThat(changes.getRemovedList()).containsExactly("b");
         assertThat(members()).containsExactly("a", "c");
-        assertThat(directory.producers("shops")).containsExactly("a", "c");
+        assertThat(directory.producers("shops"))
+                .map(each -> each.client().getId())
+                .containsExactly("a", "c");
     }
 
     @Test
     void aClientThatReconnectsBetweenPollsCausesNoRebalance() {
         two.heartbeat("a", "*");
         two.poll();
-        two.clients.closed("a", null);
+        two.clients.remove("a", 0);
         two.heartbeat("a", "*");
 
         assertThat(two.poll().getRemovedList()).isEmpty();
@@ -98,7 +105,7 @@ class ClientChangesTest {
 
         directory.forgetNode(2);
         assertThat(members()).containsExactly("a");
-        assertThat(directory.nodesOf("a")).containsExactly(3);
+        assertThat(directory.connected("a")).map(Registration::node).containsExactly(3);
         assertThat(notified).hasSize(1);
 
         directory.forgetNode(3);
@@ -127,10 +134,10 @@ class ClientChangesTest {
         two.heartbeat("stays", "*");
         two.heartbeat("leaves", "*");
         two.poll();
-        two.clients.closed("leaves", null);
+        two.clients.remove("leaves", 0);
         for (int i = 0; i < 5_000; i++) {
             two.heartbeat("brief-" + i, "*");
-            two.clients.closed("brief-" + i, null);
+            two.clients.remove("brief-" + i, 0);
         }
 
         assertThat(two.poll().getComplete()).isTrue();
@@ -159,14 +166,14 @@ class ClientChangesTest {
         two.poll();
         directory.expire();
         assertThat(members()).containsExactly("a");
-        assertThat(directory.nodesOf("a")).isEmpty();
+        assertThat(directory.connected("a")).map(Registration::node).isEmpty();
 
         three.heartbeat("a", "*");
         three.poll();
-        assertThat(directory.nodesOf("a")).containsExactly(3);
+        assertThat(directory.connected("a")).map(Registration::node).containsExactly(3);
         assertThat(notified).hasSize(1);
 
-        three.clients.closed("a", null);
+        three.clients.remove("a", 0);
         three.poll();
         assertThat(members()).isEmpty();
     }
@@ -201,10 +208,48 @@ class ClientChangesTest {
         two.heartbeat("a", large);
 
         assertThatThrownBy(() -> two.heartbeat("b", large)).isInstanceOf(RefusedException.class);
-        two.clients.closed("a", null);
+        two.clients.remove("a", 0);
         two.heartbeat("b", large);
         two.poll();
         assertThat(members()).containsExactly("b");
+    }
+
+    @Test
+    void connectionsWithOneIdKeepTheirOwnGroupsAndAnOlderNodeGetsThemMerged() {
+        two.clients.heard(consumer(1, "billing").build(), null);
+        two.clients.heard(consumer(2, "mail").build(), null);
+        two.clients.heard(consumer(3, "audit").setUser("other").build(), null);
+        two.poll();
+        assertThat(directory.consumerGroups()).containsOnly("billing", "mail", "audit");
+        assertThat(two.clients
+                        .changesSince(GatewayStatusRequest.getDefaultInstance())
+                        .getChangedList())
+                .hasSize(1)
+                .flatMap(GatewayClient::getConsumersList)
+                .map(GatewayConsumer::getGroup)
+                .containsExactly("billing", "mail");
+
+        two.clients.remove("a", 2);
+        two.poll();
+        assertThat(directory.consumerGroups()).containsOnly("billing", "audit");
+    }
+
+    @Test
+    void aConsumersConnectionToTheNameServerPortIsNoSecondMember() {
+        two.clients.heard(consumer(1, "billing").setNameServerPort(true).build(), null);
+        two.clients.heard(consumer(2, "billing").build(), null);
+        two.clients.heard(consumer(3, "billing").setNameServerPort(true).build(), null);
+        two.poll();
+        assertThat(directory.consumers("billing", "a"))
+                .map(each -> each.client().getConnection())
+                .containsExactly(2L);
+    }
+
+    private static GatewayClient.Builder consumer(long connection, String group) {
+        return GatewayClient.newBuilder()
+                .setId("a")
+                .setConnection(connection)
+                .addConsumers(GatewayConsumer.newBuilder().setGroup(group));
     }
 
     private List<String> members() {

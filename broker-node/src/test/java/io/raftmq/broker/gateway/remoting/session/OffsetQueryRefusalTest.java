@@ -10,6 +10,16 @@ import org.junit.jupiter.api.Test;
 
 class OffsetQueryRefusalTest {
     @Test
+    void a4xClientGetsNoErrorInTimeThatItWouldTakeForNoOffset() {
+        Command query = new Command(14, false, "JAVA", 409, 0, 0, null, Map.of(), new byte[0]);
+        assertThat(Refusals.notBefore(query, query.response(ResponseCode.NO_PERMISSION)))
+                .isGreaterThan(Duration.ofSeconds(5));
+        assertThat(Refusals.notBefore(query, query.response(ResponseCode.QUERY_NOT_FOUND)))
+                .isZero();
+        assertThat(Refusals.notBefore(query, query.success())).isZero();
+    }
+
+    @Test
     void onlyATransientErrorOfAnOffsetQueryOutlastsTheClientsTimeout() {
         Command query = Command.request(14, Map.of());
         Command send = Command.request(10, Map.of());

@@ -1,0 +1,212 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.gateway.remoting.cluster.Registration;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import io.raftmq.client.wire.proto.ReadFence;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where each connection stands in its queues, and the responses that move it. A client knows a topic only by name and keeps its own
+ * position, so it has to be told of a reset and of a recreated topic.
+ */
+final class PullPositions {
+    /** With the longest wait this stays below the 30 s after which clients give up. */
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int STANDBY_MS = 1_000;
+
+    private final GatewayContext context;
+    private final QueueCalls queues;
+    private final Rebalances rebalances;
+    private final ConnectionMemory<Key, Position> positions = new ConnectionMemory<>();
+
+    private record Key(String group, String topic, int partition) {
+        Key(Pull pull) {
+            this(pull.group(), pull.topic(), pull.partition());
+        }
+    }
+
+    /** What led to a position. */
+    private enum Step {
+        REQUESTED,
+        SERVED,
+        REPEATED,
+        MOVED
+    }
+
+    private record Position(long topicUid, long next, long min, long max, Step step) {}
+
+    PullPositions(GatewayContext context, QueueCalls queues, Rebalances rebalances) {
+        this.context = context;
+        this.queues = queues;
+        this.rebalances = rebalances;
+    }
+
+    /** Notes a pull. Returns false if it continues at a position in a deleted topic of the same name. */
+    boolean admit(Pull pull, Topic topic) {
+        Position last = last(pull);
+        if (last == null || (last.topicUid() != topic.uid() && pull.offset() == 0)) {
+            note(pull, new Position(topic.uid(), pull.offset(), 0, 0, Step.REQUESTED));
+            return true;
+        }
+        return last.topicUid() == topic.uid();
+    }
+
+    ReadFence fence(Pull pull, Topic topic) {
+        return ReadFence.newBuilder()
+                .setGroup(pull.group())
+                .setClassic(ClassicPull.newBuilder()
+                        .setClientId(pull.connection().clientId())
+                        .setCommitOffset(pull.commitOffset())
+                        .setBroadcast(pull.isBroadcast())
+                        .setPrefetched(hasPrefetched(pull))
+                        .setFromStart(
+                                pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition())))
+                .build();
+    }
+
+    /** Whether the queue was created after the group had subscribed to its topic's name. */
+    static boolean isAwaited(Exchange exchange, String group, Topic topic, int partition) {
+        return exchange.image()
+                .group(group)
+                .filter(known -> known.awaited(topic, partition))
+                .isPresent();
+    }
+
+    /** Whether the client may hold unfinished messages from before the pull's offset. It drops them when it is moved. */
+    private boolean hasPrefetched(Pull pull) {
+        Position last = last(pull);
+        return pull.hasUnfinished() && (last == null || last.step() != Step.MOVED);
+    }
+
+    Command respond(Pull pull, long topicUid, int code, Fetched fetched) {
+        Step step = code == ResponseCode.PULL_OFFSET_MOVED ? Step.MOVED : Step.SERVED;
+        if (step == Step.MOVED) {
+            rebalances.queueDropped(pull.connection(), pull.group());
+        }
+        note(pull, new Position(topicUid, fetched.nextOffset(), fetched.minOffset(), fetched.maxOffset(), step));
+        return pull.response(code, fetched, pullFrom(pull, topicUid));
+    }
+
+    /** Has the client send the same pull again. */
+    Command repeat(Pull pull, long topicUid, long min, long max) {
+        note(pull, new Position(topicUid, pull.offset(), min, max, Step.REPEATED));
+        return pull.response(
+                ResponseCode.PULL_RETRY_IMMEDIATELY,
+                new Fetched(List.of(), pull.offset(), min, max),
+                pullFrom(pull, topicUid));
+    }
+
+    boolean isRepeated(Pull pull) {
+        Position last = last(pull);
+        return last != null && last.step() == Step.REPEATED;
+    }
+
+    /**
+     * Sends a consumer that this node has served so far back to broker 0, which an error response cannot do. Returns null if that has
+     * been tried, or if the application would see the response.
+     */
+    @Nullable
+    Command redirect(Pull pull) {
+        Position last = last(pull);
+        if (last == null || last.step() != Step.SERVED || !pull.followsResponses()) {
+            return null;
+        }
+        note(pull, new Position(last.topicUid(), last.next(), last.min(), last.max(), Step.REQUESTED));
+        return pull.response(
+                ResponseCode.PULL_RETRY_IMMEDIATELY, new Fetched(List.of(), last.next(), last.min(), last.max()), 0);
+    }
+
+    /**
+     * Responds to a pull whose offset is not valid. The client discards its position, so the bounds come from a leader that has
+     * confirmed its leadership.
+     *
+     * @param recreated the offset is known to be of a deleted topic
+     */
+    CompletableFuture<Command> move(Pull pull, Topic topic, boolean recreated) {
+        return query(pull, topic).thenApply(queue -> {
+            boolean reset = queue.getResetPending() && !pull.isBroadcast();
+            long wanted = pull.offset();
+            if (reset) {
+                wanted = queue.getOffset();
+            } else if (recreated) {
+                // Only a push consumer's commits are kept out of the new topic.
+                wanted = pull.isPush() && !pull.isBroadcast() ? queue.getOffset() : 0;
+            } else if (wanted > queue.getEndOffset() && pull.followsResponses()) {
+                // Of a deleted topic too. Moving to the end would skip the first messages of the new one.
+                wanted = pull.isBroadcast() ? 0 : queue.getOffset();
+            }
+            Fetched next = at(wanted, queue);
+            boolean moved = next.nextOffset() != pull.offset() || (reset && hasPrefetched(pull));
+            return respond(
+                    pull,
+                    topic.uid(),
+                    moved ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
+                    next);
+        });
+    }
+
+    CompletableFuture<Boolean> holdsLock(Pull pull, Topic topic) {
+        return query(pull, topic)
+                .thenApply(
+                        queue -> queue.getLockHolder().equals(pull.connection().clientId()));
+    }
+
+    /** Responds to a member whose queue another cohort reads. It follows the committed offset, where it may have to take over. */
+    CompletableFuture<Command> standBy(Pull pull, Topic topic) {
+        return pull.exchange()
+                .after(Math.min(pull.waitMs(), STANDBY_MS))
+                .thenCompose(due -> query(pull, topic))
+                .thenApply(queue -> {
+                    Fetched next = at(queue.getOffset() < 0 ? pull.offset() : queue.getOffset(), queue);
+                    boolean back = next.nextOffset() < pull.offset();
+                    return respond(
+                            pull,
+                            topic.uid(),
+                            back ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
+                            next);
+                });
+    }
+
+    private CompletableFuture<ClassicQueueResponse> query(Pull pull, Topic topic) {
+        return queues.query(pull.exchange(), pull.group(), topic, pull.partition(), TIMEOUT);
+    }
+
+    private static Fetched at(long offset, ClassicQueueResponse queue) {
+        long min = queue.getLogStartOffset();
+        long max = queue.getEndOffset();
+        return new Fetched(List.of(), Math.max(min, Math.min(max, offset)), min, max);
+    }
+
+    /** Null unless the pull continues where the last one on its connection ended. */
+    private @Nullable Position last(Pull pull) {
+        Position last = positions.get(pull.connection(), new Key(pull));
+        return last != null && last.next() == pull.offset() ? last : null;
+    }
+
+    private void note(Pull pull, Position position) {
+        positions.put(pull.connection(), new Key(pull), position);
+    }
+
+    /** The leader, once it has the client's heartbeat: a client sends no SQL92 pull to an address that has not answered one. */
+    private int pullFrom(Pull pull, long topicUid) {
+        int leader = context.routes()
+                .pullFrom(topicUid, pull.partition(), pull.connection().listener());
+        List<Registration> heard = context.clients().connected(pull.connection().clientId());
+        for (Registration each : heard) {
+            if (each.node() == leader && (pull.member() == null || each.consumer(pull.group()) != null)) {
+                return leader;
+            }
+        }
+        return heard.isEmpty() ? leader : 0;
+    }
+}

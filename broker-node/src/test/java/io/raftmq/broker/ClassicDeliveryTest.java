@@ -1,0 +1,352 @@
+package io.raftmq.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
+import io.raftmq.client.Quota;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.StartFrom;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The delivery rules for RocketMQ's classic clients, request by request on three nodes. */
+@Tag("cluster")
+class ClassicDeliveryTest {
+    private static final String TOPIC = "orders";
+    private static final int MESSAGES = 5;
+
+    /** What a client retries, for example during an election. */
+    private static final Set<Integer> RETRIED = Set.of(2, 14, 20, 215);
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private static TestCluster cluster;
+    private static RaftMqClient client;
+
+    private final List<ClassicMember> connections = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(
+                dir,
+                3,
+                Map.of(
+                        "rocketmq.namesrv.port", "0",
+                        "rocketmq.broker.port", "0",
+                        "rocketmq.transaction-check-interval", "100ms"));
+        client = RaftMqClient.connect(
+                ClientOptions.builder("127.0.0.1:" + cluster.node(1).clientPort())
+                        .build());
+        create(TOPIC, MESSAGES);
+        create("other", 0);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (ClassicMember connection : connections) {
+            connection.close();
+        }
+    }
+
+    @Test
+    void applicationsWithOneIdKeepTheirOwnGroups() throws Exception {
+        ClassicMember first = connect(1, "host@DEFAULT", "first", TOPIC).join();
+        ClassicMember second = connect(1, "host@DEFAULT", "second", "other").join();
+        assertThat(pull(first, 0).code()).isZero();
+
+        second.ask(35, Map.of("clientID", "host@DEFAULT", "consumerGroup", "first"), "");
+        second.leave();
+        assertThat(pull(first, 0).code()).isZero();
+        Nodes.await("the first is told of its own join", () -> first.notices() > 0);
+        assertThat(second.pushed)
+                .noneMatch(notice -> notice.text("consumerGroup").equals("first"));
+    }
+
+    @Test
+    void checksGoToTheConnectionThatAnnouncedTheGroup() throws Exception {
+        int leader = cluster.leaderOf(
+                cluster.node(1).api().image().topic("other").orElseThrow().uid());
+        ClassicMember shop = producer(leader % 3 + 1, "host@producer", "shop");
+        List<ClassicMember> others =
+                List.of(producer(leader % 3 + 1, "host@producer", "mail"), producer(leader, "host@producer", "mail"));
+
+        send(shop, 310, "other", "TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A");
+
+        Nodes.await("a check", () -> shop.received(39) > 0);
+        for (ClassicMember other : others) {
+            assertThat(other.received(39)).isZero();
+        }
+    }
+
+    @Test
+    void aReplyGoesToTheConnectionThatMadeTheRequest() throws Exception {
+        ClassicMember asking = producer(2, "host@rpc", "rpc");
+        List<ClassicMember> others = List.of(producer(2, "host@rpc", "rpc"), producer(1, "host@rpc", "rpc"));
+        ClassicMember replier = producer(1, "replier", "replier");
+        String properties = "REPLY_TO_CLIENT\u0001host@rpc\u0002CORRELATION_ID\u0001c1";
+        send(asking, 310, "other", properties);
+        connect(2, "marker", "replier", TOPIC).join();
+        Nodes.await(
+                "node 1 knows the clients of node 2",
+                () -> replier.ask(38, Map.of(), "").code() == 0);
+
+        send(replier, 325, "DefaultCluster_REPLY_TOPIC", properties);
+
+        for (ClassicMember other : others) {
+            assertThat(other.received(326)).isZero();
+        }
+        Nodes.await("the reply", () -> asking.received(326) == 1);
+    }
+
+    @Test
+    void aPullIsFilteredOnlyByTheSubscriptionThatItWasMadeWith() throws Exception {
+        ClassicMember silent = subscribe(connect(1, "a", "silent", TOPIC), "silent", "none", 10);
+        assertThat(pull(silent, 0, "subVersion", "20").code()).isEqualTo(25);
+
+        subscribe(silent, "silent", "*", 20);
+        assertThat(pull(silent, 0, "subVersion", "20").code()).isZero();
+        assertThat(pull(silent, 0, "subVersion", "10").code())
+                .as("the client would drop them by its old tags")
+                .isEqualTo(25);
+    }
+
+    @Test
+    void aClientWhoseHeartbeatIsMissingIsAskedForItsSubscription() throws Exception {
+        ClassicMember member = subscribe(connect(1, "a", "asked", TOPIC), "asked", "none", 10);
+        ClassicMember reconnected = connect(1, "b", "asked", TOPIC);
+        for (ClassicMember each : List.of(member, reconnected)) {
+            each.runningInfo = "{'mqTable':{{'queueId':0}:{}},'subscriptionSet':"
+                    + "[{'topic':'orders','subString':'*','subVersion':20}],'more':1}";
+            Nodes.await("the messages", () -> pull(each, 0, "subVersion", "20").code() == 0);
+            assertThat(each.received(307)).isPositive();
+        }
+    }
+
+    @Test
+    void aSkipReachesAConsumerThatHasPrefetchedToTheEnd() throws Exception {
+        ClassicMember stuck = registered(connect(1, "a", "stuck", TOPIC).join(), "stuck");
+        assertThat(pull(stuck, 0).number("nextBeginOffset")).isEqualTo(MESSAGES);
+
+        client.admin().resetOffset("stuck", TOPIC, StartFrom.latest());
+
+        assertMoved(pull(stuck, MESSAGES, "commitOffset", "0"), MESSAGES);
+        assertThat(pull(stuck, MESSAGES, "commitOffset", "0").code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
+    }
+
+    @Test
+    void aRecreatedTopicIsReadFromItsStart() throws Exception {
+        create("again", 2);
+        ClassicMember push = registered(connect(1, "a", "pushing", "again").join(), "pushing");
+        ClassicMember lite = connect(1, "b", "lite", "again");
+        assertThat(pull(push, 0).number("nextBeginOffset")).isEqualTo(2);
+        assertThat(pull(lite, 0, "sysFlag", "20").number("nextBeginOffset")).isEqualTo(2);
+
+        client.admin().deleteTopic("again");
+        create("again", MESSAGES);
+
+        push.commitOneWay(2);
+        assertThat(push.committed()).isZero();
+        ClassicMember elsewhere = connect(2, "a", "pushing", "again").join();
+        assertMoved(pull(elsewhere, 2, "commitOffset", "2"), 0);
+        assertThat(pull(elsewhere, 0).code()).isZero();
+        assertThat(pull(elsewhere, 2).code()).isZero();
+
+        assertMoved(pull(lite, 2, "sysFlag", "20"), 0);
+        assertThat(pull(lite, 0, "sysFlag", "20").code()).isZero();
+    }
+
+    @Test
+    void aThrottledPullIsNoEmptyQueue() throws Exception {
+        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "slow", 0, 0, 1, 0));
+        ClassicMember member = connect(1, "a", "slow", TOPIC).join();
+        List<Integer> codes = new ArrayList<>();
+        Nodes.await("a pull is throttled", () -> {
+            Command response = member.pull(0);
+            codes.add(response.code());
+            return response.code() == ResponseCode.PULL_NOT_FOUND
+                    || String.valueOf(response.remark()).contains("QUOTA_EXCEEDED");
+        });
+        assertThat(codes).endsWith(ResponseCode.FLOW_CONTROL);
+    }
+
+    @Test
+    void membersWithDifferentTopicsReadAllQueuesOnce() throws Exception {
+        ClassicMember old = connect(1, "old", "mixed", TOPIC).join();
+        ClassicMember wider = connect(1, "new", "mixed", TOPIC);
+        wider.ask(
+                34,
+                Map.of(),
+                "{'clientID':'new','consumerDataSet':[{'groupName':'mixed','subscriptionDataSet':[{'topic':'orders'},{'topic':'other'}]}]}");
+        assertThat(new String(decided(() -> wider.ask(38, Map.of(), "")).body(), UTF_8))
+                .contains("[\"new\"]");
+
+        assertThat(pull(old, 0).code()).isZero();
+        decided(() -> old.ask(15, Map.of("commitOffset", "3"), ""));
+        wider.commitOneWay(MESSAGES);
+        Nodes.await("the other follows the committed offset", () -> {
+            Command standby = wider.pull(0);
+            assertThat(standby.body()).isEmpty();
+            return standby.number("nextBeginOffset", 0) == 3;
+        });
+
+        old.leave();
+        assertThat(pull(wider, 3).code()).isZero();
+    }
+
+    @Test
+    void oneIdTwiceInAGroupIsReportedWhileItLasts() throws Exception {
+        connect(1, "twin", "twins", TOPIC).join();
+        connect(2, "twin", "twins", TOPIC).join();
+        assertThat(client.admin().groupRefusals("twins"))
+                .as("one process on two nodes")
+                .isEmpty();
+
+        ClassicMember second = connect(2, "twin", "twins", TOPIC).join();
+        Nodes.await(
+                "the report",
+                () -> client.admin().groupRefusals("twins").stream()
+                        .anyMatch(row -> row.advice().contains("setInstanceName")));
+
+        second.close();
+        Nodes.await(
+                "the report ends", () -> client.admin().groupRefusals("twins").isEmpty());
+    }
+
+    @Test
+    void aRefusedOneWayCommitIsShownOnEveryNode() throws Exception {
+        String reason = "commit: offset 99 is not between";
+        ClassicMember member =
+                registered(connect(2, "<i>a</i>", "dropped", TOPIC).join(), "dropped");
+        member.commitOneWay(99);
+
+        for (String path : List.of("/api/v1/groups/dropped", "/groups/dropped", "/")) {
+            Nodes.await(path, () -> get(3, path).contains(reason));
+        }
+        assertThat(get(3, "/groups/dropped")).doesNotContain("<i>a");
+        assertThat(get(2, "/metrics"))
+                .contains("raftmq_hidden_refusals_total{kind=\"commit\",protocol=\"rocketmq\"} 1.0");
+        Nodes.await(
+                "the finding",
+                () -> client.admin().diagnose().findings().stream()
+                        .anyMatch(finding -> finding.problem().contains(reason)));
+    }
+
+    private static String get(int node, String path) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + cluster.node(node).httpPort() + path);
+        return HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static void create(String topic, int messages) throws Exception {
+        long uid = cluster.createTopic(topic, 1);
+        for (int node = 1; node <= 3; node++) {
+            BrokerNode each = cluster.node(node);
+            Nodes.await(
+                    "the topic is known", () -> each.api().image().topic(uid).isPresent());
+        }
+        try (Producer producer = client.producer()) {
+            for (int i = 0; i < messages; i++) {
+                producer.send(Message.of(topic, "m".getBytes(UTF_8)));
+            }
+        }
+    }
+
+    private ClassicMember connect(int node, String id, String group, String topic) throws IOException {
+        ClassicMember member = new ClassicMember(cluster.node(node), id, group, topic);
+        connections.add(member);
+        return member;
+    }
+
+    private ClassicMember producer(int node, String id, String group) throws IOException {
+        ClassicMember producer = connect(node, id, group, TOPIC);
+        producer.ask(34, Map.of(), "{'clientID':'%s','producerDataSet':[{'groupName':'%s'}]}".formatted(id, group));
+        return producer;
+    }
+
+    private static ClassicMember subscribe(ClassicMember member, String group, String tags, long version)
+            throws IOException {
+        String subscription = "{'topic':'orders','subString':'%s','subVersion':%d}".formatted(tags, version);
+        member.ask(
+                34,
+                Map.of(),
+                "{'clientID':'a','consumerDataSet':[{'groupName':'%s','subscriptionDataSet':[%s]}]}"
+                        .formatted(group, subscription));
+        return member;
+    }
+
+    private static ClassicMember registered(ClassicMember member, String group) throws Exception {
+        Nodes.await(
+                "the group is registered",
+                () -> client.admin().describeGroup(group).isPresent());
+        return member;
+    }
+
+    private static void send(ClassicMember from, int code, String topic, String properties) throws Exception {
+        Command response = decided(() -> from.ask(
+                code,
+                Map.of("producerGroup", "shop", "topic", topic, "bornTimestamp", "1", "properties", properties),
+                "x"));
+        assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    private static Command pull(ClassicMember member, long offset) throws Exception {
+        return pull(member, offset, "sysFlag", "0");
+    }
+
+    private static Command pull(ClassicMember member, long offset, String field, String value) throws Exception {
+        Map<String, String> fields =
+                new HashMap<>(Map.of("queueOffset", "" + offset, "maxMsgNums", "32", "sysFlag", "0"));
+        fields.put(field, value);
+        return decided(() -> {
+            Command response = member.ask(11, fields, "");
+            if (response.code() == ResponseCode.PULL_RETRY_IMMEDIATELY) {
+                assertThat(response.number("nextBeginOffset"))
+                        .as("nothing is skipped")
+                        .isEqualTo(offset);
+            }
+            return response;
+        });
+    }
+
+    private static Command decided(Callable<Command> request) throws Exception {
+        Command[] response = new Command[1];
+        Nodes.await("a response that is not retried", () -> {
+            response[0] = request.call();
+            return !RETRIED.contains(response[0].code());
+        });
+        return response[0];
+    }
+
+    private static void assertMoved(Command response, long to) {
+        assertThat(response.code()).as(response.remark()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(response.number("nextBeginOffset")).isEqualTo(to);
+    }
+}
