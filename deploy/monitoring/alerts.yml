@@ -193,6 +193,15 @@ groups:
             Its lag exceeds the topic's retention or the disk's capacity. Increase retention ("raftmq topic alter"),
             or consume faster. Delete the group if it is unused. See docs/operations/disk-space.md.
 
+      - alert: RaftmqClientsRefused
+        expr: increase(raftmq_hidden_refusals_total{kind!~"quota|unavailable"}[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing {{ $labels.protocol }} clients ({{ $labels.kind }}), whose applications are not told"
+          description: >-
+            "raftmq doctor" names the clients, the reason and what to do. See docs/operations/refusals.md.
+
       - alert: RaftmqDeadLetters
         expr: sum by (job) (increase(raftmq_dead_letters_buried_total[10m])) > 0
         for: 1m

@@ -9,6 +9,7 @@ import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_UNLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
@@ -169,6 +170,17 @@ class ClassicDeciderTest {
         assertThat(pull("a", 3, 0)).isNull();
         assertThat(pull("a", 5, 0)).isNull();
         assertThat(commit(CLASSIC_ADVANCE, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void aResetThatRetentionHasPassedLeadsToTheQueuesStart() {
+        reset(2);
+        p.produce(5);
+        p.committed(p.leader.decideTrim(new Retention(-1, -1, p.index), p.now));
+
+        assertThat(pull("a", 2, 0)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(commit(CLASSIC_ADVANCE, 10)).isEqualTo(10);
+        assertThat(pull("a", 10, 10)).isNull();
     }
 
     @Test

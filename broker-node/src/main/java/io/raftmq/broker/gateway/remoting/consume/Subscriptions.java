@@ -195,7 +195,7 @@ final class Subscriptions {
     private static String text(String topic, Map<Selector, List<String>> holders, int missing) {
         if (holders.size() == 1) {
             return "topic " + quote(topic) + ": " + missing
-                    + " of the members do not subscribe to it, so nobody consumes their share of its queues;"
+                    + " of the members do not subscribe to it, but may get its retries, and with pull consumers some queues may stay unread;"
                     + " subscribe all members to the same topics";
         }
         return holders.entrySet().stream()
