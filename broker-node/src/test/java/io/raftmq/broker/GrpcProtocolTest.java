@@ -323,6 +323,7 @@ class GrpcProtocolTest {
                                     .build()))
                     .isEqualTo(Code.MESSAGE_NOT_FOUND);
             assertThat(send(each -> each.setTag("new"))).isEqualTo(Code.OK);
+            assertThat(send(each -> each.setTag("old"))).isEqualTo(Code.OK);
             open.end();
             assertThat(receive(second.receive())).isEqualTo(Code.MESSAGE_NOT_FOUND);
 

@@ -188,8 +188,6 @@ class MovingOffsetsTest {
                     byOld.add(message.bodyAsString());
                     return ConsumeResult.SUCCESS;
                 });
-                PushConsumer other = live.client.pushConsumer(
-                        push("g").revision(1).subscribe("more").build(), message -> ConsumeResult.SUCCESS);
                 PushConsumer newer = live.client.pushConsumer(
                         push("g").revision(2).subscribe("more").build(), message -> {
                             byNew.add(message.bodyAsString());
@@ -198,10 +196,6 @@ class MovingOffsetsTest {
             old.start();
             Nodes.await("the old one consumes", () -> byOld.size() == 60);
             awaitNoLag();
-            String member = admin.describeGroup("g").orElseThrow().members().get(0);
-            assertThatThrownBy(other::start)
-                    .as("another subscription of the same revision")
-                    .hasMessageContainingAll(member, "{t=*}", "{more=*, t=*}");
             newer.start();
             live.send(60);
             live.cluster.stop(live.cluster.leaderOf(live.uid));

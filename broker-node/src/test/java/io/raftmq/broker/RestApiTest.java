@@ -14,6 +14,8 @@ import io.raftmq.client.Message;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducerOptions;
@@ -309,11 +311,22 @@ class RestApiTest {
         assertThat(ok("GET /groups/mover").text("/lag")).isEqualTo("3");
         assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("3");
 
-        ok("POST /groups/mover/receive", "{'topic': 'after', 'wait': '0s'}");
-        Nodes.await(
-                "no lag in the former topic", () -> lag("mover/lag").path("lag").asInt(-1) == 0);
-        assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("0");
-        assertThat(lag("mover/lag?topic=before").path("lag").intValue()).isEqualTo(3);
+        cluster.admin()
+                .createUser(
+                        new User("mover", false, new User.Grants(List.of(), List.of("after"), List.of("mover"))),
+                        GuardedGateway.PASSWORD);
+        try (RaftMqClient client = cluster.connect("mover", GuardedGateway.PASSWORD);
+                SimpleConsumer next = client.simpleConsumer(SimpleConsumerOptions.builder("mover")
+                        .subscribe("after")
+                        .revision(1)
+                        .build())) {
+            assertThat(next.receive(1, Duration.ofMinutes(1), Duration.ZERO)).isEmpty();
+            Nodes.await(
+                    "no lag in the former topic",
+                    () -> lag("mover/lag").path("lag").asInt(-1) == 0);
+            assertThat(ok("GET /topics/before").text("/groups/0/lag")).isEqualTo("0");
+            assertThat(lag("mover/lag?topic=before").path("lag").intValue()).isEqualTo(3);
+        }
     }
 
     @Test

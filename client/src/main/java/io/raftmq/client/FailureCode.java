@@ -81,8 +81,8 @@ public enum FailureCode {
      */
     LEASE_EXPIRED,
     /**
-     * Members of one group have different subscriptions, which the error message shows. Make them equal, or give the
-     * new ones a higher revision.
+     * Members of one group disagree on {@code orderly}, have too many different filters, or differ in their
+     * subscriptions below feature level 4. Make them equal, or give the new ones a higher revision.
      */
     SUBSCRIPTION_CONFLICT,
     /**

@@ -3,8 +3,8 @@ package io.raftmq.client;
 import io.raftmq.client.wire.FilterSyntax;
 
 /**
- * Selects the messages of a topic that a consumer receives. The broker evaluates it. All members of a consumer group
- * must use the same filters. Immutable and thread-safe.
+ * Selects the messages of a topic that a consumer receives. The broker evaluates it. A consumer group skips the messages
+ * that none of its members wants. Immutable and thread-safe.
  *
  * <p>A filter has at most 2,048 characters. An invalid one fails with BAD_FILTER when the consumer subscribes, and the
  * error gives the position. So does a condition without its {@code sql:} prefix, or a filter on a dead letter queue. A

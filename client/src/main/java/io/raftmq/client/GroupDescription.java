@@ -12,7 +12,7 @@ import java.util.Map;
  * @param owners the member that owns each partition, in a queue-bound or exclusive group
  * @param settings all settings, including those at their defaults
  * @param classic whether the members are RocketMQ clients, which divide the partitions among themselves; there are no owners then
- * @param conflicts in a classic group, how the subscriptions of the live members differ
+ * @param conflicts how the subscriptions of the live and recent members differ
  */
 public record GroupDescription(
         String group,

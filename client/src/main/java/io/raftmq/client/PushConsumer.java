@@ -34,7 +34,7 @@ public interface PushConsumer extends AutoCloseable {
      * <p>The client's threads are daemons: a program ends when its {@code main} returns, even with a consumer running.
      * To prevent that, call {@link #awaitClose} or set {@link PushConsumerOptions#keepAlive()}.
      *
-     * @throws RaftMqException SUBSCRIPTION_CONFLICT if other members have different subscriptions; UNKNOWN_TOPIC for a
+     * @throws RaftMqException STALE_SUBSCRIPTION while a higher revision has live members; UNKNOWN_TOPIC for a
      *     missing topic that is not waited for; or a failure to reach the cluster
      */
     void start();
@@ -48,8 +48,8 @@ public interface PushConsumer extends AutoCloseable {
     Stats stats();
 
     /**
-     * Returns whether a member with a higher subscription revision has joined. If so, this consumer receives no more
-     * messages, finishes those it has, and can be closed.
+     * Returns whether a member with a higher subscription revision has joined. If so, this consumer finishes its
+     * messages and can be closed. Left open, it resumes when all members with a higher revision have left.
      */
     boolean isSuperseded();
 

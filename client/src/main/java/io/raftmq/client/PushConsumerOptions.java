@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *     1,000; default 16. Higher values save round trips
  * @param batchSize the maximum number of messages per call of a batch listener, 1 to 1,000; default 32
  * @param batchWait how long the first message of a batch waits for more, at most 10 s; default zero
- * @param revision the application's version number for its subscriptions; default 0. Raise it to change the
- *     subscriptions of a running group. Members with a lower revision finish their messages, receive no more and report
+ * @param revision the application's version number for its subscriptions; default 0. Raise it to stop the
+ *     older members of a running group. Members with a lower revision finish their messages, receive no more and report
  *     {@link PushConsumer#isSuperseded}
  * @param maxProcessing the time limit for one listener call, 1 s to 7 days; default 15 min. After that its messages
  *     count as failed and are redelivered, even though the listener may still be running. This is logged and counted

@@ -11,8 +11,8 @@ import java.util.Map;
  * @param group the consumer group
  * @param subscriptions the filter for each topic, where {@code *} matches every message
  * @param startFrom where a new group starts; default latest
- * @param revision the application's version number for its subscriptions; default 0. Raise it to change the
- *     subscriptions of a running group. Members with a lower revision can finish their messages, but their receives
+ * @param revision the application's version number for its subscriptions; default 0. Raise it to stop the
+ *     older members of a running group. Members with a lower revision can finish their messages, but their receives
  *     fail with STALE_SUBSCRIPTION
  * @param interceptors the interceptors, which see each message; default none
  * @param retryDelayAfterTimeout whether a message whose lease expires also waits for the group's retry backoff; default

@@ -36,7 +36,7 @@ final class RocketMqMetrics {
                 read(GatewayCounters::subscriptionConflicts));
         counts.add(
                 "conflict.skipped.messages",
-                "Messages that a member of a RocketMQ group skipped although another member subscribes to them",
+                "Always 0 from 0.3.0: a RocketMQ group skips no message that one of its members subscribes to",
                 read(GatewayCounters::conflictSkipped));
     }
 

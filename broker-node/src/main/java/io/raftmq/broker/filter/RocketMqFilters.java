@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Translates the expressions of RocketMQ's classic and gRPC clients into native filters. */
 public final class RocketMqFilters {
-    static final int MAX_CHARS = 64 << 10;
+    private static final int MAX_CHARS = 64 << 10;
 
     private static final Pattern PLAIN_TAG = Pattern.compile("[\\p{L}\\p{N}_.-]+");
 
@@ -21,10 +21,7 @@ public final class RocketMqFilters {
      * @throws BadFilterException if the expression is too long
      */
     public static String ofTags(String expression) {
-        if (expression.length() > MAX_CHARS) {
-            throw new BadFilterException(
-                    "a tag expression has at most " + MAX_CHARS + " characters, not " + expression.length(), 0);
-        }
+        requireLength(expression);
         SortedSet<String> tags = Arrays.stream(expression.split("\\|\\|", -1))
                 .map(String::trim)
                 .filter(tag -> !tag.isEmpty())
@@ -42,10 +39,18 @@ public final class RocketMqFilters {
 
     /** An SQL92 condition, which is checked when the filter is compiled. */
     public static String ofSql(String expression) {
+        requireLength(expression);
         String condition = expression.strip();
         if (condition.isEmpty() || condition.equals(FilterSyntax.ALL)) {
             return FilterSyntax.ALL;
         }
         return FilterSyntax.SQL_PREFIX + " " + condition;
+    }
+
+    private static void requireLength(String expression) {
+        if (expression.length() > MAX_CHARS) {
+            throw new BadFilterException(
+                    "an expression has at most " + MAX_CHARS + " characters, not " + expression.length(), 0);
+        }
     }
 }

@@ -12,6 +12,7 @@ public final class Screen {
     private static final int LEAST_DROP = 4_096;
 
     private final BitSet passing = new BitSet();
+    private final Matches outstanding = new Matches();
     private long base;
     private long first;
     private long end;
@@ -21,6 +22,11 @@ public final class Screen {
         this.base = first;
         this.first = first;
         this.end = first;
+    }
+
+    /** The results for messages that the group's cursor has passed. */
+    public Matches outstanding() {
+        return outstanding;
     }
 
     /** The first offset it knows of. */

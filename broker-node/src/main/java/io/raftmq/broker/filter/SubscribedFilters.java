@@ -1,6 +1,11 @@
 package io.raftmq.broker.filter;
 
+import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.SubscriptionSets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /** Finds filters among the subscriptions of a group, whatever their spelling. */
 public final class SubscribedFilters {
@@ -9,15 +14,34 @@ public final class SubscribedFilters {
     /** The subscription version with which a member receives by this filter; 0 if it has to subscribe first. */
     public static long version(ConsumerGroup group, String topic, String filter) {
         return group.subscriptions().containsKey(topic)
-                        && isSame(filter, group.subscriptions().getOrDefault(topic, ""))
-                ? group.version()
+                ? group.sets().versionOf(Map.of(topic, spelling(group, topic, filter)))
                 : 0;
     }
 
     /** The group's own spelling of the filter, or the given one if the group has no such filter. */
     public static String spelling(ConsumerGroup group, String topic, String filter) {
-        String known = group.subscriptions().get(topic);
-        return known != null && isSame(filter, known) ? known : filter;
+        for (String known : group.sets().filtersOf(topic)) {
+            if (isSame(filter, known)) {
+                return known;
+            }
+        }
+        return filter;
+    }
+
+    /** A member's own filter, together with the group's other filters for the topic. */
+    public static Selection selection(ConsumerGroup group, String topic, Filter own) {
+        SubscriptionSets sets = group.sets();
+        List<Filter> awaited = new ArrayList<>(0);
+        List<Filter> retired = new ArrayList<>(0);
+        if (own != Filter.ALL && group.mode() != GroupMode.BROADCAST) {
+            for (String text : sets.filtersOf(topic)) {
+                Filter other = FilterCache.get(text);
+                if (!other.equals(own)) {
+                    (sets.isRetired(topic, text) ? retired : awaited).add(other);
+                }
+            }
+        }
+        return new Selection(own, awaited, retired);
     }
 
     private static boolean isSame(String one, String other) {

@@ -14,6 +14,18 @@ import java.util.Locale;
 public record Refusal(
         Kind kind, String protocol, String group, String topic, String client, String reason, String advice) {
 
+    /** A member that reads by offset is given nothing, because the next message is for a member with another filter. */
+    public static Refusal ofOtherFilter(String protocol, String group, String topic) {
+        return new Refusal(
+                Kind.SUBSCRIPTION,
+                protocol,
+                group,
+                topic,
+                "",
+                "the members have different filters, so a partition stops at a message that its owner does not want",
+                "Finish or roll back the deployment. To keep both filters, copy the group with raftmq group clone and use one group for each.");
+    }
+
     public enum Kind {
         PERMISSION("Check the client's credentials, and the user's grants with raftmq user list."),
         GROUP_MODE("Stop the group's members of the other kind, or give this application a group of its own."),

@@ -36,6 +36,14 @@ public final class FilteredCounts {
         }
     }
 
+    /** The group has dropped messages that it had kept at first. */
+    public void add(String group, long dropped) {
+        if (dropped > 0) {
+            Count before = byGroup.getOrDefault(group, NONE);
+            byGroup.put(group, new Count(before.dropped() + dropped, before.end()));
+        }
+    }
+
     public long of(String group) {
         return byGroup.getOrDefault(group, NONE).dropped();
     }

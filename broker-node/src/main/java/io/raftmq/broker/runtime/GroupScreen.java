@@ -2,16 +2,18 @@ package io.raftmq.broker.runtime;
 
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Screen;
+import io.raftmq.broker.partition.decide.Sifting;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What one group's filter says of messages still to come; looks further on demand. Owned by the partition's loop. */
-public final class GroupScreen {
+final class GroupScreen {
     /** Entries of the queue that are looked at in one go. */
     private static final int STRETCH = 256;
 
@@ -24,6 +26,7 @@ public final class GroupScreen {
     private final Filter filter;
     private Screen screen;
     private boolean looking;
+    private boolean rechecking;
     private @Nullable Failure failure;
 
     GroupScreen(Filter filter, long from) {
@@ -31,17 +34,14 @@ public final class GroupScreen {
         this.screen = new Screen(from);
     }
 
-    Filter filter() {
-        return filter;
-    }
-
     /** What is known so far. */
-    public Screen screen() {
+    Screen screen() {
         return screen;
     }
 
     /** Why the last look failed, once; null if it did not. */
-    public @Nullable Failure takeFailure() {
+    @Nullable
+    Failure takeFailure() {
         Failure taken = failure;
         failure = null;
         return taken;
@@ -56,12 +56,12 @@ public final class GroupScreen {
     }
 
     /** Whether all that is in the queue was looked at. */
-    public boolean isAtEnd(LeaderContext leader) {
-        return !looking && screen.end() >= leader.machine().endOffset();
+    boolean isAtEnd(LeaderContext leader) {
+        return !looking && !rechecking && screen.end() >= leader.machine().endOffset();
     }
 
     /** Looks further, off the loop unless nothing needs to be read; the partition's polls are tried when that is done. */
-    public void lookFurther(LeaderContext leader, PartitionRuntime partition) {
+    void lookFurther(LeaderContext leader, PartitionRuntime partition) {
         if (looking || failure != null) {
             return;
         }
@@ -83,6 +83,43 @@ public final class GroupScreen {
         }
         if (wantsMore(leader)) {
             partition.whileLeading(now -> retry(leader, now));
+        }
+    }
+
+    /** Evaluates the filter for outstanding messages off the loop, and then tries the partition's polls. */
+    void recheck(List<Sifting.Unchecked> unchecked, LeaderContext leader, PartitionRuntime partition) {
+        if (rechecking || failure != null) {
+            return;
+        }
+        rechecking = true;
+        List<QueueEntry> batches = new ArrayList<>();
+        long bytes = 0;
+        for (Sifting.Unchecked each : unchecked) {
+            if (bytes < STRETCH_BYTES && !batches.contains(each.batch())) {
+                batches.add(each.batch());
+                bytes += each.batch().length();
+            }
+        }
+        leader.sift(
+                batches,
+                filter,
+                sifted -> partition.whileLeading(now -> {
+                    rechecking = false;
+                    rechecked(unchecked, batches.subList(0, sifted.passing().size()), sifted);
+                    if (sifted.failure() == null || sifted.failure().getCode() != ErrorCode.OFFSET_OUT_OF_RANGE.id()) {
+                        failure = sifted.failure();
+                        retry(leader, now);
+                    }
+                }));
+    }
+
+    private void rechecked(List<Sifting.Unchecked> unchecked, List<QueueEntry> read, Sifted sifted) {
+        for (Sifting.Unchecked each : unchecked) {
+            int index = read.indexOf(each.batch());
+            for (long offset = each.from(); index >= 0 && offset < each.to(); offset++) {
+                screen.outstanding().put(offset, sifted.passing().get(index).get((int)
+                        (offset - each.batch().baseOffset())));
+            }
         }
     }
 

@@ -1,8 +1,10 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.Selection;
+import io.raftmq.broker.partition.decide.PartitionLeader;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the filters of this partition's shared groups say of messages still to come. Nothing of it is replicated: a new
@@ -11,21 +13,21 @@ import java.util.Map;
 public final class GroupScreens {
     private static final int KEPT = 1_000;
 
-    private final Map<String, GroupScreen> byGroup = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, FilterScreens> byGroup = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, GroupScreen> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, FilterScreens> eldest) {
             return size() > KEPT;
         }
     };
 
-    /** That of a group, with this filter and none else, from an offset on. */
-    public GroupScreen of(String group, Filter filter, long from) {
-        GroupScreen known = byGroup.get(group);
-        if (known == null || known.filter() != filter) {
-            known = new GroupScreen(filter, from);
-            byGroup.put(group, known);
+    /** Those of a group at a subscription version, prepared for one receive; null if the group has not begun here. */
+    public @Nullable FilterScreens of(String group, Selection selection, long version, PartitionLeader leader) {
+        long from = leader.siftFrom(group);
+        if (from < 0) {
+            return null;
         }
-        known.startAt(from);
+        FilterScreens known = byGroup.computeIfAbsent(group, name -> new FilterScreens());
+        known.prepare(selection, version, from, leader.prioritiesEnd());
         return known;
     }
 }

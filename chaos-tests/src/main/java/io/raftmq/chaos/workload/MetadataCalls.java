@@ -53,6 +53,7 @@ final class MetadataCalls implements AutoCloseable {
                 .setMember("actor-" + member)
                 .setMode(GroupMode.SHARED)
                 .setRevision(revision)
+                .setNewVersion(true)
                 .addSubscriptions(Subscription.newBuilder().setTopic(topic).setFilter(filter(revision)))
                 .build();
         return outcome(

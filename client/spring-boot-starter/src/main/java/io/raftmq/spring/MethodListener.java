@@ -88,12 +88,18 @@ final class MethodListener implements MessageListener {
         }
     }
 
-    /** Starts a new consumer for this method. */
+    String group() {
+        return options.group();
+    }
+
+    /** Starts a new consumer for this method, or has it stand by while a higher revision runs. */
     PushConsumer start(RaftMqClient client) {
         return method.setUp(() -> {
             PushConsumer consumer = client.pushConsumer(options, this);
             try {
-                consumer.start();
+                if (!Standby.start(consumer, options.group())) {
+                    return consumer;
+                }
             } catch (RuntimeException e) {
                 consumer.close();
                 throw e;

@@ -98,8 +98,14 @@ public class RaftMqAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("raftmq")
         @ConditionalOnMissingBean(name = "raftmqHealthIndicator")
-        HealthIndicator raftmqHealthIndicator(RaftMqClient client, RaftMqProperties properties) {
-            return new RaftMqHealthIndicator(client, properties.healthTimeout());
+        HealthIndicator raftmqHealthIndicator(
+                RaftMqClient client, RaftMqProperties properties, ObjectProvider<RaftMqListeners> listeners) {
+            return new RaftMqHealthIndicator(
+                    client,
+                    properties.healthTimeout(),
+                    () -> listeners.stream()
+                            .flatMap(each -> each.supersededGroups().stream())
+                            .toList());
         }
     }
 

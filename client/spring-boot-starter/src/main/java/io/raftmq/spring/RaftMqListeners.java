@@ -2,9 +2,10 @@ package io.raftmq.spring;
 
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.RaftMqClient;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
@@ -17,7 +18,7 @@ public final class RaftMqListeners implements SmartInitializingSingleton, SmartL
     private final RaftMqClient client;
     private final boolean autoStartup;
     private final Supplier<List<MethodListener>> finder;
-    private final List<PushConsumer> consumers = new ArrayList<>();
+    private final Map<MethodListener, PushConsumer> consumers = new ConcurrentHashMap<>();
     private List<MethodListener> listeners = List.of();
     private volatile boolean running;
 
@@ -39,7 +40,7 @@ public final class RaftMqListeners implements SmartInitializingSingleton, SmartL
             return;
         }
         try {
-            listeners.forEach(listener -> consumers.add(listener.start(client)));
+            listeners.forEach(listener -> consumers.put(listener, listener.start(client)));
         } catch (RuntimeException e) {
             stop();
             throw e;
@@ -61,11 +62,21 @@ public final class RaftMqListeners implements SmartInitializingSingleton, SmartL
     /** Closes the consumers in parallel, so that none keeps receiving while another waits for its calls. */
     private synchronized CompletableFuture<Void> closeAll() {
         running = false;
-        CompletableFuture<?>[] closing = consumers.stream()
+        CompletableFuture<?>[] closing = consumers.values().stream()
                 .map(consumer -> CompletableFuture.runAsync(consumer::close, RaftMqListeners::inNewThread))
                 .toArray(CompletableFuture<?>[]::new);
         consumers.clear();
         return CompletableFuture.allOf(closing);
+    }
+
+    /** The groups whose listeners stand by for a higher revision. */
+    List<String> supersededGroups() {
+        return consumers.entrySet().stream()
+                .filter(each -> each.getValue().isSuperseded())
+                .map(each -> each.getKey().group())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static void inNewThread(Runnable task) {

@@ -36,6 +36,8 @@ final class FakeClient {
     final Set<String> running = ConcurrentHashMap.newKeySet();
     final CompletableFuture<ClusterDescription> cluster = new CompletableFuture<>();
     final AtomicInteger describeCalls = new AtomicInteger();
+    final CompletableFuture<String> firstStart = new CompletableFuture<>();
+    volatile boolean higherRevisionRuns = true;
     ProducerOptions producerOptions;
     TransactionProducerOptions transactionOptions;
 
@@ -64,12 +66,18 @@ final class FakeClient {
         options.put(group, given);
         listeners.put(group, listener);
         return fake(PushConsumer.class, (method, args) -> {
-            if (method.equals("close")) {
+            boolean superseded = higherRevisionRuns && group.equals("superseded");
+            if (method.equals("isSuperseded")) {
+                return superseded;
+            } else if (method.equals("close")) {
                 running.remove(group);
+            } else if (superseded) {
+                throw new RaftMqException(FailureCode.STALE_SUBSCRIPTION, false, false, "revision 2 runs");
             } else if (group.equals("refused")) {
                 throw new RaftMqException(FailureCode.FORBIDDEN, false, false, "no permission");
             } else {
                 running.add(group);
+                firstStart.complete(group);
             }
             return null;
         });

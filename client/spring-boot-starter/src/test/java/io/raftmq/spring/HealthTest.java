@@ -15,7 +15,7 @@ class HealthTest {
 
     @Test
     void aSilentClusterIsDownAndProbesShareOneRequest() {
-        HealthIndicator indicator = new RaftMqHealthIndicator(fake.client(), Duration.ofMillis(20));
+        HealthIndicator indicator = new RaftMqHealthIndicator(fake.client(), Duration.ofMillis(20), List::of);
         for (int i = 0; i < 3; i++) {
             assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
         }
@@ -23,10 +23,33 @@ class HealthTest {
         fake.cluster.cancel(false);
     }
 
+    static class Outdated {
+        @RaftMqListener(topics = "orders", group = "superseded")
+        void on(String body) {}
+    }
+
+    @Test
+    void aSupersededListenerStandsByAndIsShown() {
+        fake.cluster.complete(new ClusterDescription("id", 1, 0, 3, List.of()));
+        fake.runner()
+                .withBean(Outdated.class)
+                .withPropertyValues("raftmq.health-timeout=1m")
+                .run(context -> {
+                    HealthIndicator indicator = context.getBean(HealthIndicator.class);
+                    assertThat(indicator.health().getStatus()).isEqualTo(Status.UNKNOWN);
+                    assertThat(indicator.health().getDetails())
+                            .containsEntry("supersededGroups", List.of("superseded"));
+
+                    fake.higherRevisionRuns = false;
+                    assertThat(fake.firstStart).succeedsWithin(Duration.ofMinutes(1));
+                    assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+                });
+    }
+
     @Test
     void aClusterWithoutAMetadataLeaderIsDown() {
         fake.cluster.complete(new ClusterDescription("id", -1, 0, 3, List.of()));
-        Health health = new RaftMqHealthIndicator(fake.client(), Duration.ofMinutes(1)).health();
+        Health health = new RaftMqHealthIndicator(fake.client(), Duration.ofMinutes(1), List::of).health();
         assertThat(health.getStatus()).isEqualTo(Status.DOWN);
         assertThat(health.getDetails()).containsEntry("error", "the metadata group has no leader");
     }

@@ -70,6 +70,7 @@ public final class LeasePushConsumer implements PushConsumer {
             throw new IllegalStateException("a push consumer can be started only once");
         }
         Blocking.await(topics.require(options.group()));
+        membership.onResume(() -> intakes.values().forEach(PartitionIntake::receiveMore));
         Blocking.await(membership.join());
         started = true;
         listeners.started();

@@ -133,7 +133,7 @@ public final class LeaseSimpleConsumer implements SimpleConsumer {
             return CompletableFuture.failedFuture(closedException());
         }
         RequestException ended = membership.ended();
-        if (ended != null) {
+        if (ended != null && joined != null && !joined.isCompletedExceptionally()) {
             return CompletableFuture.failedFuture(ended);
         }
         if (joined == null || joined.isCompletedExceptionally()) {

@@ -6,6 +6,7 @@ import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.OwnedPartition;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
@@ -40,6 +41,7 @@ final class Membership {
 
     private Consumer<SubscribeResponse> onAnswer = answer -> {};
     private Runnable onEnd = () -> {};
+    private Runnable onResume = () -> {};
     private volatile long version;
     private volatile Duration consumeTimeout = Duration.ofMinutes(15);
     /** Done when every registration so far is answered, or given up. */
@@ -50,6 +52,7 @@ final class Membership {
 
     private volatile boolean left;
     private volatile @Nullable RequestException ended;
+    private long endedAtVersion;
     private boolean beating;
     /** Rises with each pause, so that a beat of before is recognised. */
     private int stays;
@@ -70,6 +73,10 @@ final class Membership {
     synchronized void onAnswer(Consumer<SubscribeResponse> each, Runnable end) {
         onAnswer = each;
         onEnd = end;
+    }
+
+    synchronized void onResume(Runnable resume) {
+        onResume = resume;
     }
 
     String group() {
@@ -96,7 +103,7 @@ final class Membership {
         return ended;
     }
 
-    /** Registers, and from then on stays registered. Fails with SUBSCRIPTION_CONFLICT if the others have other ones. */
+    /** Registers, and from then on stays registered. */
     CompletableFuture<Void> join() {
         return subscribe(patience).thenAccept(this::beginToBeat);
     }
@@ -133,6 +140,11 @@ final class Membership {
                 consumeTimeout = Duration.ofMillis(answer.getConsumeTimeoutMs());
             }
             released.forEach(releasing::remove);
+            if (ended != null && answer.getVersion() > endedAtVersion) {
+                LOG.info("group {}: member {} resumes, since the higher revision has left", group(), member());
+                ended = null;
+                threads.after(Duration.ZERO, onResume);
+            }
             told = onAnswer;
         }
         told.accept(answer);
@@ -145,6 +157,7 @@ final class Membership {
                 return;
             }
             ended = failure;
+            endedAtVersion = version;
             told = onEnd;
         }
         LOG.info("group {}: member {} has stopped: {}", group(), member(), failure.summary());
@@ -172,8 +185,9 @@ final class Membership {
         threads.after(Duration.ofMillis(afterMs), () -> beat(afterMs, stay));
     }
 
+    /** A superseded member of a shared group keeps asking, so that it resumes after a rollback. */
     private synchronized boolean isOver(int stay) {
-        return left || ended != null || stay != stays;
+        return left || (ended != null && subscription.getMode() != GroupMode.SHARED) || stay != stays;
     }
 
     private void beat(int everyMs, int stay) {
@@ -189,7 +203,9 @@ final class Membership {
         }
         Completion.then(
                 asked, answer -> scheduleBeat(Math.max(LEAST_BEAT_MS, answer.getSessionMs() / 3), stay), failure -> {
-                    if (failure.code() != FailureCode.CLOSED && !isOver(stay)) {
+                    if (failure.code() != FailureCode.CLOSED && ended != null && !isOver(stay)) {
+                        scheduleBeat(everyMs, stay);
+                    } else if (failure.code() != FailureCode.CLOSED && !isOver(stay)) {
                         LOG.warn(
                                 "group {}: member {} could not renew its membership: {}",
                                 group(),

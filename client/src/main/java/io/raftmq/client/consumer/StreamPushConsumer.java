@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,9 @@ public final class StreamPushConsumer implements PushConsumer {
     /** Less than the cluster waits for an owner that is to leave, so that there is time to commit what ended. */
     private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(4);
 
+    /** Longer than a heartbeat interval: the successor of a broadcast member may have the same id, which has just been unsubscribed. */
+    private static final Duration REJOIN_EVERY = Duration.ofSeconds(12);
+
     private static final Duration TURN = Duration.ofMillis(250);
     private static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
 
@@ -40,7 +44,7 @@ public final class StreamPushConsumer implements PushConsumer {
     private final Interceptors interceptors;
     private final ClientThreads threads;
     private final List<Duration> delays;
-    private final StreamMember member;
+    private final Supplier<StreamMember> members;
     private final Runnable onClose;
     private final PollSignal signal = new PollSignal();
     private final PushCounters counters = new PushCounters();
@@ -50,6 +54,7 @@ public final class StreamPushConsumer implements PushConsumer {
 
     private final ListenerThreads listeners;
     private final Thread driver;
+    private volatile StreamMember member;
     private boolean started;
     private volatile boolean closed;
 
@@ -63,7 +68,8 @@ public final class StreamPushConsumer implements PushConsumer {
         delays = options.retryDelays().isEmpty()
                 ? ((RetryPolicy.Ladder) RetryPolicy.rocketMqLadder()).delays()
                 : options.retryDelays();
-        member = new StreamMember(reading(options), new HandOver(), parts, this::done, this::committed, signal);
+        members = () -> new StreamMember(reading(options), new HandOver(), parts, this::done, this::committed, signal);
+        member = members.get();
         listeners = new ListenerThreads(options, threads);
         driver = new Thread(this::drive, "raftmq-push-" + options.group());
         driver.setDaemon(true);
@@ -101,6 +107,33 @@ public final class StreamPushConsumer implements PushConsumer {
     }
 
     private void drive() {
+        do {
+            consume();
+        } while (!closed && awaitRollback());
+    }
+
+    /** Joins as a new member once the higher revision has left; false if the consumer is closed first. */
+    private boolean awaitRollback() {
+        StreamMember next = members.get();
+        long dueNanos = System.nanoTime() + REJOIN_EVERY.toNanos();
+        for (signal.lower(); !closed && !Thread.currentThread().isInterrupted(); signal.lower()) {
+            if (System.nanoTime() - dueNanos >= 0) {
+                try {
+                    next.join();
+                    List.copyOf(works.keySet()).forEach(this::retire);
+                    member = next;
+                    return true;
+                } catch (RaftMqException e) {
+                    LOG.debug("group {}: still superseded: {}", options.group(), e.toString());
+                    dueNanos = System.nanoTime() + REJOIN_EVERY.toNanos();
+                }
+            }
+            var unused = signal.await(dueNanos);
+        }
+        return false;
+    }
+
+    private void consume() {
         try {
             while (!closed && !member.isEnded()) {
                 signal.lower();

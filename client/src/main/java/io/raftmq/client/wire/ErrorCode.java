@@ -89,8 +89,8 @@ public enum ErrorCode {
      */
     LEASE_EXPIRED(25, Retry.NEVER),
     /**
-     * Members of one consumer group requested different subscriptions; the error message names both. Use the same
-     * subscription on all members, or raise the revision to replace it.
+     * Members of one consumer group disagree on orderly consumption, have too many different filters, or differ in
+     * their subscriptions below feature level 4. Configure them alike, or raise the revision.
      */
     SUBSCRIPTION_CONFLICT(26, Retry.NEVER),
     /**

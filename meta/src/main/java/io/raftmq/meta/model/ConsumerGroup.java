@@ -2,6 +2,7 @@ package io.raftmq.meta.model;
 
 import io.raftmq.client.wire.proto.GroupMode;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -15,10 +16,11 @@ import java.util.function.Function;
  * @param firstVersion the version it was made with, above every version of a deleted group of the same name
  * @param version the subscriptions' version, rising with each change
  * @param revision the application's own number of the subscriptions; 0 = none
- * @param subscriptions filter by topic name; "*" = everything
+ * @param subscriptions the topics that it consumes, each with its newest filter; "*" = everything
  * @param seen each of these topics as it was when the group subscribed to it; unknown of old groups
  * @param copyOf identifies the clone or fork that created the group, until its first member joins; else empty
  * @param classic whether its members are RocketMQ clients, which divide the partitions among themselves
+ * @param storedSets see {@link #sets()}
  */
 public record ConsumerGroup(
         String name,
@@ -29,12 +31,27 @@ public record ConsumerGroup(
         SortedMap<String, String> subscriptions,
         SortedMap<String, TopicSeen> seen,
         String copyOf,
-        boolean classic) {
+        boolean classic,
+        SubscriptionSets storedSets) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
         seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
+    }
+
+    /** A group whose members do not differ. */
+    public ConsumerGroup(
+            String name,
+            GroupMode mode,
+            long firstVersion,
+            long version,
+            long revision,
+            SortedMap<String, String> subscriptions,
+            SortedMap<String, TopicSeen> seen,
+            String copyOf,
+            boolean classic) {
+        this(name, mode, firstVersion, version, revision, subscriptions, seen, copyOf, classic, SubscriptionSets.NONE);
     }
 
     /** A group that is not an unused copy. */
@@ -55,9 +72,49 @@ public record ConsumerGroup(
         return then != null && then.isBefore(topic.uid(), partition);
     }
 
+    /**
+     * The subscriptions of its members. They are not stored while all members have {@link #subscriptions}, except for a classic group,
+     * whose topics also come from commits and tools.
+     */
+    public SubscriptionSets sets() {
+        if (storedSets.version() == 0 && !classic) {
+            return SubscriptionSets.of(version, subscriptions);
+        }
+        return storedSets.version() == version ? storedSets : storedSets.supersede(version);
+    }
+
+    /** The group with these sets, at their version. */
+    public ConsumerGroup withSets(
+            SubscriptionSets sets,
+            long newRevision,
+            SortedMap<String, String> newSubscriptions,
+            Function<String, TopicSeen> now) {
+        boolean implied =
+                classic ? sets.entries().isEmpty() : sets.equals(SubscriptionSets.of(sets.version(), newSubscriptions));
+        return new ConsumerGroup(
+                name,
+                mode,
+                firstVersion,
+                sets.version(),
+                newRevision,
+                newSubscriptions,
+                seen(newSubscriptions, now),
+                copyOf,
+                classic,
+                implied ? SubscriptionSets.NONE : sets);
+    }
+
     /** About what the subscriptions take in memory, in characters. */
     public long subscribedChars() {
-        return subscriptions.entrySet().stream()
+        return Math.max(
+                chars(subscriptions),
+                storedSets.entries().stream()
+                        .mapToLong(entry -> chars(entry.filters()))
+                        .sum());
+    }
+
+    private static long chars(Map<String, String> filters) {
+        return filters.entrySet().stream()
                 .mapToLong(each -> CHARS_OF_AN_ENTRY
                         + each.getKey().length()
                         + each.getValue().length())
@@ -82,7 +139,8 @@ public record ConsumerGroup(
                         subscriptions,
                         seen(subscriptions, now),
                         copyOf,
-                        classic);
+                        classic,
+                        storedSets);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -110,18 +168,21 @@ public record ConsumerGroup(
                 newSubscriptions,
                 seen(newSubscriptions, now),
                 copyOf,
-                classic);
+                classic,
+                storedSets);
     }
 
     /** The group once a member has joined it. */
     public ConsumerGroup joined() {
         return copyOf.isEmpty()
                 ? this
-                : new ConsumerGroup(name, mode, firstVersion, version, revision, subscriptions, seen, "", classic);
+                : new ConsumerGroup(
+                        name, mode, firstVersion, version, revision, subscriptions, seen, "", classic, storedSets);
     }
 
     /** The same as a classic group in that mode. */
     public ConsumerGroup asClassic(GroupMode newMode) {
-        return new ConsumerGroup(name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true);
+        return new ConsumerGroup(
+                name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true, storedSets);
     }
 }

@@ -240,7 +240,10 @@ final class MetadataNode implements MetadataService {
             keeper.handOver(now);
             return;
         }
-        leading.propose((image, memory) -> Upkeep.due(image, memory, group.membership(), clock.getAsLong()));
+        leading.propose((image, memory) -> {
+            memory.takeNotices().forEach(line -> LOG.info("{}", line));
+            return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
+        });
         keeper.tick(image(), now);
     }
 

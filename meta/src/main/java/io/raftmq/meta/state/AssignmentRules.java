@@ -77,9 +77,9 @@ final class AssignmentRules {
         return released;
     }
 
-    /** Who may own something: members of the newest subscriptions, and owners that a new leader has not heard of yet. */
+    /** Who may own something: members that are not superseded, and owners that a new leader has not heard of yet. */
     private static SortedSet<String> members(ConsumerGroup group, Assignment assignment, GroupMembers known, long now) {
-        SortedSet<String> members = known.live(group.name(), group.version(), now);
+        SortedSet<String> members = known.current(group, now);
         assignment.owners().values().stream()
                 .map(Owner::member)
                 .distinct()

@@ -1,12 +1,10 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.Assignment;
 import io.raftmq.meta.model.Assignment.Owner;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
-import io.raftmq.meta.placement.StickyAssignment;
 import io.raftmq.store.GroupId;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,9 +56,7 @@ final class AssignmentStep {
         this.released = released;
         this.now = now;
         partitions = partitions(group, image);
-        wanted = group.mode() == GroupMode.EXCLUSIVE
-                ? StickyAssignment.exclusive(partitions, members, before.owners())
-                : StickyAssignment.spread(partitions, members, before.owners());
+        wanted = WantedOwners.of(group, image, members, memory.members().use(group.name(), now));
         present = new HashSet<>(members);
         present.addAll(memory.members().live(group.name(), now));
     }

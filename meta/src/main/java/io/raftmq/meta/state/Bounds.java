@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
@@ -26,7 +27,7 @@ final class Bounds {
     static final int MAX_BROADCAST_MEMBERS = 1_000;
 
     static final int MAX_SUBSCRIPTIONS = 1_000;
-    static final int MAX_FILTER_CHARS = 2_048;
+
     /** Of all groups whose subscriptions take more than {@link #SMALL_SUBSCRIPTIONS}: every node has them in memory. */
     static final int MAX_SUBSCRIPTION_CHARS = 32 << 20;
 
@@ -44,6 +45,16 @@ final class Bounds {
     private static final Pattern PRINTABLE = Pattern.compile("[\\p{Graph} ]{1,255}");
 
     private Bounds() {}
+
+    static void filter(String topic, String filter, MetadataImage image) {
+        int limit = image.featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS
+                ? FilterSyntax.MAX_TAG_LIST_CHARS
+                : FilterSyntax.MAX_CHARS;
+        check(
+                filter.length() <= limit,
+                "the filter of topic " + topic + " is longer than " + limit + " characters, the limit at feature level "
+                        + image.featureLevel());
+    }
 
     /** A topic's or group's name. */
     static String name(String what, String name, MetadataImage image) {

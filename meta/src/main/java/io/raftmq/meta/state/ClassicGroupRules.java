@@ -9,9 +9,12 @@ import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.record.FeatureLevel;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,6 +57,9 @@ final class ClassicGroupRules {
         if (known == null || known.subscribedChars() < group.subscribedChars()) {
             GroupRules.checkRoom(group, image);
         }
+        if (request.hasMembers() && image.featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS) {
+            group = withFiltersInUse(group, request, image, memory, now);
+        }
         if (known == null) {
             memory.members().created(name, now);
         }
@@ -65,9 +71,36 @@ final class ClassicGroupRules {
                 : new Decision(List.of(GroupRules.subscribed(group)), after -> response);
     }
 
+    private static ConsumerGroup withFiltersInUse(
+            ConsumerGroup known,
+            RegisterClassicGroupRequest request,
+            MetadataImage image,
+            LeaderMemory memory,
+            long now) {
+        Set<TopicFilter> inUse = new LinkedHashSet<>();
+        for (ClassicSubscription each : request.getMembers().getFiltersList()) {
+            Bounds.filter(Bounds.name("topic", each.getTopic(), image), each.getFilter(), image);
+            inUse.add(new TopicFilter(each.getTopic(), each.getFilter()));
+        }
+        boolean sameMembers = memory.members()
+                .live(known.name(), now)
+                .equals(Set.copyOf(request.getMembers().getIdsList()));
+        SubscriptionChange change = new SubscriptionChange(known, GroupMembers.ALL_CLASSIC, inUse, memory, now);
+        ConsumerGroup group = change.report(sameMembers, image);
+        if (known.subscribedChars() < group.subscribedChars()) {
+            GroupRules.checkRoom(group, image);
+        }
+        change.accept(group);
+        return group;
+    }
+
     private static ClassicMembers checked(ClassicMembers members) {
         Bounds.atMost("members", members.getIdsCount(), Bounds.MAX_MEMBERS_PER_GROUP);
         members.getIdsList().forEach(id -> Bounds.id("member", id));
+        Bounds.atMost(
+                "filters",
+                members.getFiltersCount(),
+                Bounds.MAX_SUBSCRIPTIONS * SubscriptionChange.MAX_FILTERS_PER_TOPIC);
         Bounds.atMost("conflicts", members.getConflictsCount(), MAX_CONFLICTS);
         members.getConflictsList()
                 .forEach(text -> Bounds.atMost("characters in a conflict", text.length(), MAX_CONFLICT_CHARS));
@@ -106,7 +139,7 @@ final class ClassicGroupRules {
         for (ClassicSubscription subscription : request.getSubscriptionsList()) {
             String topic = Bounds.name("topic", subscription.getTopic(), image);
             String filter = subscription.getFilter().isEmpty() ? "*" : subscription.getFilter();
-            Bounds.atMost("characters in the filter of topic " + topic, filter.length(), Bounds.MAX_FILTER_CHARS);
+            Bounds.filter(topic, filter, image);
             if (request.hasMembers() || !wanted.containsKey(topic)) {
                 wanted.put(topic, filter);
             }

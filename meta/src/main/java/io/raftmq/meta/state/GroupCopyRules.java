@@ -70,7 +70,8 @@ final class GroupCopyRules {
                 subscriptions,
                 seen,
                 stored ? mark : "",
-                source.classic());
+                source.classic(),
+                source.storedSets().copiedAt(version));
         GroupRules.checkRoom(made, image);
         List<MetaRecord> records = new ArrayList<>(List.of(GroupRules.subscribed(made)));
         GroupSettings settings = image.groupSettings().get(source.name());

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.ConsumerGroup;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ public final class GroupMembers {
     /** When a member was heard of last, and the version of the subscriptions it has. */
     private record Seen(long at, long version, @Nullable Boolean orderly) {}
 
+    /** Stands for the members of a classic group, whose subscriptions are reported together. */
+    static final String ALL_CLASSIC = "";
+
     private final long sessionMs;
     private long leaderSince;
     private final Set<String> seenCreated = new HashSet<>();
@@ -33,6 +37,8 @@ public final class GroupMembers {
 
     /** Of classic groups, as reported with their members. */
     private final Map<String, List<String>> conflicts = new HashMap<>();
+
+    private final Map<String, SubscriptionUse> uses = new HashMap<>();
 
     GroupMembers(long sessionMs, long now) {
         this.sessionMs = sessionMs;
@@ -72,11 +78,26 @@ public final class GroupMembers {
         conflicts.put(group, List.copyOf(theirConflicts));
     }
 
+    long sessionMs() {
+        return sessionMs;
+    }
+
+    /** The subscriptions of the group's live members. */
+    SubscriptionUse use(String group, long now) {
+        SubscriptionUse use = uses.computeIfAbsent(group, name -> new SubscriptionUse(leaderSince));
+        Map<String, Seen> members = lastSeen.getOrDefault(group, new TreeMap<>());
+        Predicate<@Nullable Seen> live = seen -> seen != null && now - seen.at() < sessionMs;
+        use.retainMembers(member ->
+                member.equals(ALL_CLASSIC) ? members.values().stream().anyMatch(live) : live.test(members.get(member)));
+        return use;
+    }
+
     List<String> conflicts(String group) {
         return lastSeen.containsKey(group) ? conflicts.getOrDefault(group, List.of()) : List.of();
     }
 
     void left(String group, String member, long now) {
+        use(group, now).leave(member, now);
         TreeMap<String, Seen> members = lastSeen.get(group);
         if (members != null && members.remove(member) != null && members.isEmpty()) {
             lastSeen.remove(group);
@@ -87,6 +108,7 @@ public final class GroupMembers {
     }
 
     void forget(String group) {
+        uses.remove(group);
         copies.remove(group);
         lastSeen.remove(group);
         seenCreated.remove(group);
@@ -98,14 +120,19 @@ public final class GroupMembers {
         return live(group, now, seen -> true);
     }
 
-    /** Those of them that have the subscriptions of that version. */
-    SortedSet<String> live(String group, long version, long now) {
-        return live(group, now, seen -> seen.version() == version);
+    /** Those of them with a subscription version in this range. */
+    SortedSet<String> live(String group, long firstVersion, long lastVersion, long now) {
+        return live(group, now, seen -> seen.version() >= firstVersion && seen.version() <= lastVersion);
     }
 
-    /** Those of that version that stated this value of {@code orderly}. */
+    /** The live members that are not superseded. */
+    SortedSet<String> current(ConsumerGroup group, long now) {
+        return live(group.name(), group.sets().floor(), group.version(), now);
+    }
+
+    /** Those of at least that version that stated this value of {@code orderly}. */
     SortedSet<String> liveWithOrderly(String group, long version, boolean orderly, long now) {
-        return live(group, now, seen -> seen.version() == version && Objects.equals(seen.orderly(), orderly));
+        return live(group, now, seen -> seen.version() >= version && Objects.equals(seen.orderly(), orderly));
     }
 
     private SortedSet<String> live(String group, long now, Predicate<Seen> wanted) {
@@ -144,6 +171,7 @@ public final class GroupMembers {
     /** The leader itself stood still that long. */
     void forgive(long pausedMs) {
         leaderSince += pausedMs;
+        uses.values().forEach(use -> use.forgive(pausedMs));
         lastSeen.values()
                 .forEach(members -> members.replaceAll(
                         (member, seen) -> new Seen(seen.at() + pausedMs, seen.version(), seen.orderly())));

@@ -17,10 +17,13 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettingsAnswers;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.SubscriptionSets;
+import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.model.TopicSeen;
 import io.raftmq.meta.proto.GroupDeleted;
 import io.raftmq.meta.proto.GroupSubscribed;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
@@ -32,9 +35,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides about consumer groups. All members of a group want the same messages: a member that asks for others is
- * refused, or (with a higher revision, with {@code new_version}, or when it is alone) replaces the group's subscriptions
- * by a new version. After a higher revision those of lower ones are refused: they finish what they have, and leave.
+ * Decides about consumer groups. Members may differ in their subscriptions ({@link SubscriptionChange}), and a higher revision
+ * supersedes lower ones while it has live members. Below {@link FeatureLevel#MEMBER_SUBSCRIPTIONS} a group has one set of
+ * subscriptions, which only a higher revision, {@code new_version} or its only member can replace.
  */
 final class GroupRules {
     private static final int LONGEST_WAIT_MS = 5_000;
@@ -60,10 +63,18 @@ final class GroupRules {
                         + " live members, which is the limit; close one or use a second group");
 
         ConsumerGroup known = image.groups().get(name);
-        ConsumerGroup group = known == null
-                ? created(request, wanted, image)
-                : changed(GroupModeRules.admit(known, request), request, wanted, image, others, memory, now);
-        if (known == null || known.subscribedChars() < group.subscribedChars()) {
+        ConsumerGroup group = known == null ? created(request, wanted, image) : GroupModeRules.admit(known, request);
+        if (known == null) {
+            checkRoom(group, image);
+        }
+        SubscriptionChange change = new SubscriptionChange(group, member, TopicFilter.allOf(wanted), memory, now);
+        if (image.featureLevel() < FeatureLevel.MEMBER_SUBSCRIPTIONS || request.getNewVersion()) {
+            group = replaced(group, request, wanted, image, others, memory, now);
+        } else {
+            checkRollback(group, request, wanted, memory, now);
+            group = change.subscribe(request, wanted, image);
+        }
+        if (known != null && known.subscribedChars() < group.subscribedChars()) {
             checkRoom(group, image);
         }
         if (known == null) {
@@ -73,7 +84,9 @@ final class GroupRules {
         if (orderly != null) {
             checkOrderly(group, member, orderly, memory, now);
         }
-        memory.members().seen(name, member, group.version(), orderly, now);
+        long version = group.sets().versionOf(wanted);
+        memory.members().seen(name, member, version, orderly, now);
+        change.accept(group);
         Map<GroupId, Long> released =
                 AssignmentRules.released(request.getReleasedList(), member, image.assignment(group));
         List<MetaRecord> records = new ArrayList<>();
@@ -81,12 +94,14 @@ final class GroupRules {
             records.add(subscribed(group));
         }
         AssignmentRules.step(group, image, memory, released, now).ifPresent(records::add);
-        return new Decision(records, after -> answer(group, member, after));
+        ConsumerGroup joined = group;
+        return new Decision(records, after -> answer(joined, member, version, after));
     }
 
     private static void checkOrderly(
             ConsumerGroup group, String member, boolean orderly, LeaderMemory memory, long now) {
-        SortedSet<String> others = memory.members().liveWithOrderly(group.name(), group.version(), !orderly, now);
+        SortedSet<String> others =
+                memory.members().liveWithOrderly(group.name(), group.sets().floor(), !orderly, now);
         others.remove(member);
         if (!others.isEmpty()) {
             throw new MetaException(
@@ -131,8 +146,32 @@ final class GroupRules {
         return TopicSeen.of(image.topic(topic).orElse(null));
     }
 
-    /** The group with what this member asks for, which is the same group if that is what it has. */
-    private static ConsumerGroup changed(
+    /** A lower revision takes over once the higher one has no live member. */
+    private static void checkRollback(
+            ConsumerGroup known,
+            SubscribeRequest request,
+            SortedMap<String, String> wanted,
+            LeaderMemory memory,
+            long now) {
+        if (request.getRevision() < known.revision()) {
+            if (!memory.members().current(known, now).isEmpty()) {
+                throw superseded(known, request, wanted, "use that revision, or stop its members to roll back");
+            }
+            checkSure(known, memory, now);
+        }
+    }
+
+    private static MetaException superseded(
+            ConsumerGroup known, SubscribeRequest request, SortedMap<String, String> wanted, String advice) {
+        return new MetaException(
+                ErrorCode.STALE_SUBSCRIPTION,
+                "member " + request.getMember() + " subscribes to " + shown(wanted) + " with revision "
+                        + request.getRevision() + ", but revision " + known.revision() + " of group " + known.name()
+                        + " replaced that with " + shown(known.subscriptions()) + ": " + advice);
+    }
+
+    /** The group with only this member's subscriptions. */
+    private static ConsumerGroup replaced(
             ConsumerGroup known,
             SubscribeRequest request,
             SortedMap<String, String> wanted,
@@ -141,21 +180,21 @@ final class GroupRules {
             LeaderMemory memory,
             long now) {
         if (request.getRevision() < known.revision()) {
-            throw new MetaException(
-                    ErrorCode.STALE_SUBSCRIPTION,
-                    "member " + request.getMember() + " subscribes to " + shown(wanted) + " with revision "
-                            + request.getRevision() + ", but revision " + known.revision() + " of group " + known.name()
-                            + " replaced that with " + shown(known.subscriptions())
-                            + ": finish the messages already received, and restart with the new revision");
+            throw superseded(
+                    known, request, wanted, "finish the messages already received, and restart with the new revision");
         }
         boolean newer = request.getRevision() > known.revision();
-        if (known.subscriptions().equals(wanted) && !newer) {
+        if (known.subscriptions().equals(wanted) && known.storedSets().entries().isEmpty() && !newer) {
             return known.seeing(topic -> seen(image, topic));
         }
         if (!newer && !request.getNewVersion()) {
             checkAlone(known, request.getMember(), wanted, others, memory, now);
         }
-        return known.with(request.getRevision(), wanted, topic -> seen(image, topic));
+        return known.withSets(
+                SubscriptionSets.of(known.version() + 1, wanted),
+                request.getRevision(),
+                wanted,
+                topic -> seen(image, topic));
     }
 
     Decision unsubscribe(UnsubscribeRequest request, MetadataImage image, LeaderMemory memory, long now) {
@@ -192,6 +231,8 @@ final class GroupRules {
                 .setMode(group.mode())
                 .setClassic(group.classic())
                 .addAllConflicts(memory.members().conflicts(group.name()))
+                .addAllConflicts(
+                        SubscriptionDifferences.describe(group, memory.members().use(group.name(), now)))
                 .setSubscriptionVersion(group.version())
                 .setRevision(group.revision())
                 .setAssignmentVersion(image.assignment(group).version())
@@ -265,9 +306,7 @@ final class GroupRules {
         for (Subscription subscription : request.getSubscriptionsList()) {
             String topic = Bounds.name("topic", subscription.getTopic(), image);
             String filter = subscription.getFilter().isEmpty() ? "*" : subscription.getFilter();
-            Bounds.check(
-                    filter.length() <= Bounds.MAX_FILTER_CHARS,
-                    "the filter of topic " + topic + " is longer than " + Bounds.MAX_FILTER_CHARS + " characters");
+            Bounds.filter(topic, filter, image);
             Bounds.check(wanted.put(topic, filter) == null, "topic " + topic + " is subscribed to twice");
         }
         return wanted;
@@ -279,9 +318,9 @@ final class GroupRules {
                 .build();
     }
 
-    private SubscribeResponse answer(ConsumerGroup group, String member, MetadataImage after) {
+    private SubscribeResponse answer(ConsumerGroup group, String member, long version, MetadataImage after) {
         return SubscribeResponse.newBuilder()
-                .setVersion(group.version())
+                .setVersion(version)
                 .setSessionMs(sessionMs)
                 .setConsumeTimeoutMs(after.settingsOf(group.name()).consumeTimeoutMs())
                 .setAssignmentVersion(after.assignment(group).version())

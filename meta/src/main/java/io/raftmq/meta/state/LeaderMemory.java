@@ -1,12 +1,17 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.meta.model.MetadataImage;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * What only the metadata group's leader knows, and forgets when it stops leading: who was heard of when. Owned by one
  * thread; time is given with each call.
  */
 public final class LeaderMemory {
+    private static final int MAX_NOTICES = 100;
+
+    private final List<String> notices = new ArrayList<>();
     private final NodeLiveness nodes;
     private final GroupMembers members;
     private final Handovers handovers = new Handovers();
@@ -39,6 +44,19 @@ public final class LeaderMemory {
 
     HeardReports reports() {
         return reports;
+    }
+
+    void notice(String line) {
+        if (notices.size() < MAX_NOTICES) {
+            notices.add(line);
+        }
+    }
+
+    /** The lines for the log since the last call. */
+    public List<String> takeNotices() {
+        List<String> taken = List.copyOf(notices);
+        notices.clear();
+        return taken;
     }
 
     /** This process did not run for that long: nobody's silence in that time counts. */

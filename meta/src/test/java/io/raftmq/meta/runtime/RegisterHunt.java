@@ -77,6 +77,7 @@ public final class RegisterHunt implements LongConsumer {
                 .setGroup(group)
                 .setMember("m")
                 .setRevision(revision)
+                .setNewVersion(true)
                 .addSubscriptions(Subscription.newBuilder().setTopic("t").setFilter("v" + revision))
                 .build();
         ErrorCode expected = revision < known ? ErrorCode.STALE_SUBSCRIPTION : null;

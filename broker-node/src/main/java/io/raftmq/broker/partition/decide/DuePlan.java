@@ -20,6 +20,7 @@ final class DuePlan {
     private final QueueIndex queue;
     private final Delivery delivery;
     private final LeaseBudget budget;
+    private final @Nullable DueFilter filter;
     private final List<OffsetRange> again = new ArrayList<>();
     private final List<OffsetRange> lanesAgain = new ArrayList<>();
     private final List<OffsetRange> expired = new ArrayList<>();
@@ -29,7 +30,9 @@ final class DuePlan {
 
     private record Located(QueueEntry batch, BatchTraits traits) {}
 
-    DuePlan(MessagePlaces places, QueueIndex queue, Delivery delivery, LeaseBudget budget) {
+    /** @param filter null if the receiver wants every message */
+    DuePlan(MessagePlaces places, QueueIndex queue, Delivery delivery, LeaseBudget budget, @Nullable DueFilter filter) {
+        this.filter = filter;
         this.places = places;
         this.queue = queue;
         this.delivery = delivery;
@@ -38,7 +41,7 @@ final class DuePlan {
 
     /** Takes these due runs of {@code group}. */
     void take(ConsumerGroup group, List<Run> due) {
-        for (Run run : due) {
+        for (Run run : filter == null ? due : filter.select(due, budget.messagesLeft())) {
             if (run.lane() == 0) {
                 take(group, run.first(), run.end(), again);
             } else if (group.lanes().head(run.lane()) == run.first()) {
@@ -56,7 +59,8 @@ final class DuePlan {
             return;
         }
         for (OffsetRange behind : group.lanes().behind(head.lane(), head.first(), delivery.laneRun() - 1)) {
-            if (hasExpired(group, behind) || take(group, behind.first(), behind.end(), lanesAgain) < behind.count()) {
+            long end = filter == null ? behind.end() : behind.first() + filter.countWanted(behind);
+            if (hasExpired(group, behind) || take(group, behind.first(), end, lanesAgain) < behind.count()) {
                 return;
             }
         }
@@ -142,6 +146,11 @@ final class DuePlan {
         return expired;
     }
 
+    /** Messages that no filter of the group matches any more. */
+    List<OffsetRange> unwanted() {
+        return filter == null ? List.of() : filter.unwanted();
+    }
+
     /** Dead letters that left their queue since they were delivered; nobody can be done with them any more. */
     List<OffsetRange> gone() {
         return gone;
@@ -152,7 +161,7 @@ final class DuePlan {
         return lanesAgain;
     }
 
-    private static void add(List<OffsetRange> ranges, long offset, int count) {
+    static void add(List<OffsetRange> ranges, long offset, int count) {
         OffsetRange last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
         if (last != null && last.end() == offset) {
             ranges.set(ranges.size() - 1, new OffsetRange(last.first(), last.count() + count));

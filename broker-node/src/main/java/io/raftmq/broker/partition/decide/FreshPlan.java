@@ -54,6 +54,7 @@ final class FreshPlan {
     private final long[] covered = new long[ConsumerGroup.MAX_PRIORITY + 1];
 
     private boolean keepExpired;
+    private boolean keepForRetired;
     private long expired;
     private int leased;
     private int parked;
@@ -71,7 +72,8 @@ final class FreshPlan {
     }
 
     /** Has what does not pass the group's filter passed over; null: it has none. */
-    void sift(@Nullable Sifting known) {
+    void sift(@Nullable Sifting known, boolean roomForRetired) {
+        keepForRetired = roomForRetired;
         sifting = known;
     }
 
@@ -167,7 +169,7 @@ final class FreshPlan {
     }
 
     private boolean passes(long offset) {
-        return sifting == null || offset < group.cursor() || sifting.screen().passes(offset);
+        return sifting == null || offset < group.cursor() || sifting.isWanted(offset);
     }
 
     private SegmentList others() {
@@ -200,7 +202,7 @@ final class FreshPlan {
             if (known != null && !known.knows(offset)) {
                 return false;
             }
-            if (known != null && known.screen().nextPassing(offset) > offset) {
+            if (known != null && !known.isWanted(offset)) {
                 way.add(1, Fate.PASSED);
             } else if (known == null && traits.isNone() && !delivery.orderly()) {
                 lease(way, batch, cursor + before, (int) Math.min(messagesOfRoom, batch.count()), 0);
@@ -224,7 +226,40 @@ final class FreshPlan {
             way.add(1, Fate.PASSED);
         } else if (delivery.isExpired(batch, message)) {
             expire(way, offset);
-        } else if (lane == 0) {
+        } else if (sifting != null && sifting.hasOthers()) {
+            stepAmongFilters(way, batch, offset, lane, sifting);
+        } else {
+            offer(way, batch, offset, lane);
+        }
+    }
+
+    /** A message for another member waits in the table. So does one behind the cursor, until the filters have been asked again. */
+    private void stepAmongFilters(SegmentList way, QueueEntry batch, long offset, long lane, Sifting known) {
+        if (offset < group.cursor()) {
+            setAside(way, lane);
+            parked++;
+        } else if (known.screen().passes(offset)) {
+            known.remember(offset);
+            offer(way, batch, offset, lane);
+        } else if (known.isWantedByOthers(offset, keepForRetired && lane == 0)) {
+            known.remember(offset);
+            setAside(way, lane);
+        } else {
+            way.add(1, Fate.PASSED);
+        }
+    }
+
+    private void setAside(SegmentList way, long lane) {
+        if (lane == 0) {
+            add(way, 1, Fate.WAITING, 0);
+        } else {
+            add(way, 1, Fate.PARKED, lane);
+            lanes.put(lane, -1);
+        }
+    }
+
+    private void offer(SegmentList way, QueueEntry batch, long offset, long lane) {
+        if (lane == 0) {
             lease(way, batch, offset, 1, 0);
         } else {
             stepInLane(way, batch, offset, lane);

@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.group.OffsetRange;
+import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.result.Received;
@@ -35,6 +36,10 @@ final class ReceiveDecider {
     private static final long MOST_RETRY_MS = 1_000;
 
     private static final int RETRY_RESTING_MS = 20;
+    /** Messages for retired filters enter the table until it is this full. */
+    private static final int KEEP_RETIRED_PERCENT = 40;
+    /** They leave it again when it is this full. */
+    private static final int DROP_RETIRED_PERCENT = 90;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -138,14 +143,17 @@ final class ReceiveDecider {
         LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes);
         Delivery delivery = new Delivery(time, Math.max(1, request.getLaneRun()), request.getOrderly());
         ProposedEntry before = pipeline.latest();
-        DuePlan due = new DuePlan(places, queue, delivery, budget);
+        DueFilter filter = sifting == null
+                ? null
+                : new DueFilter(sifting, places, group, isFilledBelow(group, DROP_RETIRED_PERCENT));
+        DuePlan due = new DuePlan(places, queue, delivery, budget, filter);
         if (!failures.sweep(group, time)) {
             boolean newToo = !request.getWatch() && group.cursor() < from.end() && roomInTable(group) > 0;
-            due.take(
-                    group,
-                    newToo
-                            ? spills.dueShare(group, time, budget.messagesLeft())
-                            : spills.due(group, time, budget.messagesLeft()));
+            due.take(group, due(group, sifting, newToo, budget.messagesLeft(), time));
+        }
+        if (!due.unwanted().isEmpty()) {
+            waitFor = pipeline.append(
+                    new Ack(group.number(), LeaseDecider.relative(due.unwanted(), group.cursor())), time);
         }
         if (!due.gone().isEmpty()) {
             pipeline.append(new Ack(group.number(), LeaseDecider.relative(due.gone(), group.cursor())), time);
@@ -153,7 +161,7 @@ final class ReceiveDecider {
         passGap(group, from, time);
         FreshPlan fresh = new FreshPlan(
                 from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
-        fresh.sift(sifting);
+        fresh.sift(sifting, sifting != null && hasRoomForRetired(group, sifting, time));
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && budget.isSpent()) {
@@ -176,6 +184,31 @@ final class ReceiveDecider {
             return answer(received, entry);
         }
         return answer(received, due.again().isEmpty() ? null : before);
+    }
+
+    private List<Run> due(ConsumerGroup group, @Nullable Sifting sifting, boolean newToo, int messages, long time) {
+        if (sifting != null && sifting.hasOthers()) {
+            return spills.due(group, time, Integer.MAX_VALUE); // any number of them may be for other members
+        }
+        return newToo ? spills.dueShare(group, time, messages) : spills.due(group, time, messages);
+    }
+
+    private boolean hasRoomForRetired(ConsumerGroup group, Sifting sifting, long time) {
+        boolean room = isFilledBelow(group, KEEP_RETIRED_PERCENT);
+        if (!room && sifting.others(true).size() > sifting.others(false).size()) {
+            warnings.warn(
+                    "retired " + group.number(),
+                    "consumer group " + group.name()
+                            + " has no room to keep more messages for a filter that its members no longer use, and skips them;"
+                            + " after a rollback, reset the group's offset to get them",
+                    time);
+        }
+        return room;
+    }
+
+    private boolean isFilledBelow(ConsumerGroup group, long percent) {
+        return group.outstanding().residentRuns() < pipeline.limits().maxOutstandingRuns() * percent / 100
+                && group.outstanding().residentMessages() < pipeline.limits().maxOutstandingMessages() * percent / 100;
     }
 
     private static long sum(List<OffsetRange> ranges) {

@@ -2,64 +2,125 @@ package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.filter.BadFilterException;
 import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.FilterCache;
+import io.raftmq.broker.filter.Selection;
+import io.raftmq.broker.filter.SubscribedFilters;
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The filter by which a group receives from a topic: that of the subscription version that the receive carries, and of no
- * other. What is passed over by one version's filter is not delivered when another version lets it pass.
- */
+/** Finds the filters that apply to a receive or a fetch in this node's metadata. */
 public final class GroupFilters {
     private static final int RETRY_MS = 50;
 
-    private final CompiledFilters compiled;
     private final Supplier<MetadataImage> image;
+    private final HiddenRefusals refusals;
 
-    GroupFilters(CompiledFilters compiled, Supplier<MetadataImage> image) {
-        this.compiled = compiled;
+    /**
+     * The filters of a receive.
+     *
+     * @param version the group's subscription version, or 0 for a receive that names none
+     * @param group the metadata that they were taken from
+     */
+    public record Resolved(
+            Selection selection, long version, @Nullable ConsumerGroup group) {}
+
+    GroupFilters(Supplier<MetadataImage> image, HiddenRefusals refusals) {
+        this.refusals = refusals;
         this.image = image;
     }
 
-    /** The filter; or null, and the call is failed. A group that never registered has none, nor have dead letters. */
-    public @Nullable Filter get(Call call, ReceiveRequest request) {
+    /** The filter; or null, and the call is failed. */
+    public static @Nullable Filter compile(Call call, String text) {
+        try {
+            return FilterCache.get(text);
+        } catch (BadFilterException e) {
+            call.fail(ErrorCode.BAD_FILTER, String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+
+    /** The filters; or null, and the call is failed. A group that never registered has none, nor have dead letters. */
+    public @Nullable Resolved get(Call call, ReceiveRequest request) {
         MetadataImage now = image.get();
         GroupNames.requireNative(now, request.getGroup());
         ConsumerGroup group = now.groups().get(request.getGroup());
         long known = group == null ? 0 : group.version();
         long asked = request.getSubscriptionVersion();
         if (asked > known && !now.isOfDeletedGroup(request.getGroup(), asked)) {
-            call.fail(Failures.of(
-                    ErrorCode.BUSY,
-                    "this node does not yet know subscription version " + asked + " of group " + request.getGroup(),
-                    RETRY_MS));
+            failAsUnknown(call, request);
             return null;
         }
-        if (asked > 0 && asked != known) {
+        if (asked > known) {
             failAsOutdated(call, request);
             return null;
         }
-        return request.getDeadLettersOf().isEmpty()
-                ? compiled.get(call, text(now, group, request.getTopicUid()))
-                : Filter.ALL;
+        return group == null ? new Resolved(Selection.ALL, 0, null) : resolve(call, request, now, group);
     }
 
-    /** Fails a waiting receive if its group has a newer subscription version by now, and returns whether it did. */
-    public boolean failIfReplaced(Call call, ReceiveRequest request) {
-        ConsumerGroup group = image.get().groups().get(request.getGroup());
+    /** As {@link #get}, for a receive that has waited: outdated filters would skip messages that a new member wants. */
+    public @Nullable Resolved refresh(Call call, ReceiveRequest request, Resolved before) {
+        MetadataImage now = image.get();
+        ConsumerGroup group = now.groups().get(DeadLetterNames.readerOf(request.getGroup()));
+        return group == null || group.equals(before.group()) ? before : resolve(call, request, now, group);
+    }
+
+    private static @Nullable Resolved resolve(
+            Call call, ReceiveRequest request, MetadataImage now, ConsumerGroup group) {
         long asked = request.getSubscriptionVersion();
-        if (group == null || asked == 0 || asked >= group.version()) {
-            return false;
+        String topic = topic(now, request.getTopicUid());
+        SubscriptionSets sets = group.sets();
+        String text =
+                asked == 0 ? group.subscriptions().getOrDefault(topic, FilterSyntax.ALL) : sets.filterAt(asked, topic);
+        if (!request.getDeadLettersOf().isEmpty()
+                || (text == null && group.storedSets().entries().isEmpty())) {
+            text = FilterSyntax.ALL;
         }
-        failAsOutdated(call, request);
-        return true;
+        if (text == null || (asked > 0 && asked < sets.floor())) {
+            failAsOutdated(call, request);
+            return null;
+        }
+        Filter own = compile(call, text);
+        return own == null
+                ? null
+                : new Resolved(SubscribedFilters.selection(group, topic, own), asked == 0 ? 0 : group.version(), group);
+    }
+
+    /** The filters of a fetch. For classic groups the gateway applies the others, since it knows their members first. */
+    public Selection of(FetchRequest request, Filter own) {
+        MetadataImage now = image.get();
+        ConsumerGroup group =
+                request.hasFence() ? now.groups().get(request.getFence().getGroup()) : null;
+        return group == null || !group.isAssigned() || now.featureLevel() < FeatureLevel.MEMBER_SUBSCRIPTIONS
+                ? Selection.of(own)
+                : SubscribedFilters.selection(group, topic(now, request.getTopicUid()), own);
+    }
+
+    public void reportStopped(FetchRequest request) {
+        refusals.report(Refusal.ofOtherFilter(
+                "native", request.getFence().getGroup(), topic(image.get(), request.getTopicUid())));
+    }
+
+    /** For a receive that, or whose partition, knows a later version than this node's metadata. */
+    public static void failAsUnknown(Call call, ReceiveRequest request) {
+        call.fail(Failures.of(
+                ErrorCode.BUSY,
+                "this node does not yet know the latest subscriptions of group " + request.getGroup(),
+                RETRY_MS));
     }
 
     private static void failAsOutdated(Call call, ReceiveRequest request) {
@@ -72,15 +133,13 @@ public final class GroupFilters {
     /** Whether the group of an ack has a filter. */
     public boolean has(AckRequest request) {
         MetadataImage now = image.get();
-        return !text(now, now.groups().get(request.getGroup()), request.getTopicUid())
-                .strip()
-                .equals(FilterSyntax.ALL);
+        ConsumerGroup group = now.groups().get(request.getGroup());
+        return group != null
+                && !group.sets().filtersOf(topic(now, request.getTopicUid())).stream()
+                        .allMatch(text -> text.strip().equals(FilterSyntax.ALL));
     }
 
-    private static String text(MetadataImage image, @Nullable ConsumerGroup group, long topicUid) {
-        return image.topic(topicUid)
-                .map(Topic::name)
-                .map(topic -> group == null ? null : group.subscriptions().get(topic))
-                .orElse(FilterSyntax.ALL);
+    private static String topic(MetadataImage image, long uid) {
+        return image.topic(uid).map(Topic::name).orElse("");
     }
 }

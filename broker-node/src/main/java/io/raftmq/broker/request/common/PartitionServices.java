@@ -8,18 +8,16 @@ import io.raftmq.meta.model.MetadataImage;
 import java.util.function.Supplier;
 
 /** What the handlers of partition requests share. */
-public record PartitionServices(
-        PartitionLookup lookup, CompiledFilters filters, GroupFilters groupFilters, FlowControl flow) {
+public record PartitionServices(PartitionLookup lookup, GroupFilters groupFilters, FlowControl flow) {
     public static PartitionServices of(NodeServices node) {
         Supplier<MetadataImage> image = node.meta()::image;
-        CompiledFilters filters = new CompiledFilters();
+
         CatchUpPace pace = new CatchUpPace(
                 node.config().limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), node.monotonicNanos());
         node.settings().onChange(now -> pace.limit(now.integer(Setting.CATCH_UP_CPU_PERCENT)));
         return new PartitionServices(
                 PartitionLookup.of(node),
-                filters,
-                new GroupFilters(filters, image),
+                new GroupFilters(image, node.counters().refusals()),
                 new FlowControl(
                         node.quotas(), image, new LeaderShares(image, node.config()::nodeId), pace, node.counters()));
     }

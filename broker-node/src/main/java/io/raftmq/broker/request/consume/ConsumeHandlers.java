@@ -17,7 +17,7 @@ public final class ConsumeHandlers {
         PartitionLookup lookup = shared.lookup();
         BrokerCounters counters = node.counters();
         LongSupplier nanos = node.monotonicNanos();
-        table.put(ApiKey.FETCH, new FetchHandler(lookup, shared.filters(), shared.flow(), nanos));
+        table.put(ApiKey.FETCH, new FetchHandler(lookup, shared.groupFilters(), shared.flow(), nanos));
         table.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(lookup));
         table.put(ApiKey.COMMIT_OFFSET, new CommitOffsetHandler(lookup));
         table.put(ApiKey.ADD_DEAD_LETTER, new AddDeadLetterHandler(lookup));

@@ -8,8 +8,8 @@ import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.Callers;
-import io.raftmq.broker.request.common.CompiledFilters;
 import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.request.common.Waits;
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /** FETCH: batches from an offset on, or a wait until there are some. Only what is committed and applied is seen. */
 final class FetchHandler implements ApiHandler {
     private final PartitionLookup partitions;
-    private final CompiledFilters filters;
+    private final GroupFilters filters;
     private final FlowControl flow;
     private final LongSupplier monotonicNanos;
 
-    FetchHandler(PartitionLookup partitions, CompiledFilters filters, FlowControl flow, LongSupplier monotonicNanos) {
+    FetchHandler(PartitionLookup partitions, GroupFilters filters, FlowControl flow, LongSupplier monotonicNanos) {
         this.partitions = partitions;
         this.flow = flow;
         this.filters = filters;
@@ -42,7 +42,7 @@ final class FetchHandler implements ApiHandler {
     public void handle(Call call) {
         FetchRequest request = permitted(call, call.header(FetchRequest.parser()));
         InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
-        Filter filter = filters.get(call, request.getFilter());
+        Filter filter = GroupFilters.compile(call, request.getFilter());
         if (filter == null) {
             return;
         }
@@ -70,8 +70,8 @@ final class FetchHandler implements ApiHandler {
             long deadline = Waits.sifting(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(
                     call,
-                    leader ->
-                            leader.attemptOrPark(new FilteredFetch(call, partition, request, filter, deadline, flow)));
+                    leader -> leader.attemptOrPark(
+                            new FilteredFetch(call, partition, request, filter, filters, deadline, flow)));
         } else {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(call, leader -> leader.attemptOrPark(new FetchPoll(call, request, deadline)));

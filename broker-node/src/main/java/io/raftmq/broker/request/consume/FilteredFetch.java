@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.read.Sifted;
 import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.Waits;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -36,6 +37,8 @@ final class FilteredFetch implements Poll {
     private final PartitionRuntime partition;
     private final FetchRequest request;
     private final Filter filter;
+    private final GroupFilters filters;
+    private final FetchLimit limit;
     private final long deadlineNanos;
     private final boolean waitsForMore;
     private final FlowControl flow;
@@ -50,6 +53,7 @@ final class FilteredFetch implements Poll {
             PartitionRuntime partition,
             FetchRequest request,
             Filter filter,
+            GroupFilters filters,
             long deadlineNanos,
             FlowControl flow) {
         this.flow = flow;
@@ -57,6 +61,8 @@ final class FilteredFetch implements Poll {
         this.partition = partition;
         this.request = request;
         this.filter = filter;
+        this.filters = filters;
+        this.limit = new FetchLimit(partition);
         this.deadlineNanos = deadlineNanos;
         this.waitsForMore = request.getMaxWaitMs() > 0;
         this.position = request.getOffset();
@@ -84,7 +90,7 @@ final class FilteredFetch implements Poll {
 
     @Override
     public Attempt attempt(LeaderContext leader, boolean last) {
-        Failure unreadable = failure;
+        Failure unreadable = failure != null ? failure : limit.failure();
         if (unreadable != null) {
             call.fail(unreadable);
             return Attempt.ANSWERED;
@@ -101,11 +107,15 @@ final class FilteredFetch implements Poll {
             return Attempt.ANSWERED;
         }
         if (found.isEmpty() && !sifting) {
+            limit.apply(filters.of(request, filter));
             sift(leader);
         }
-        boolean atEnd = !sifting && position == machine.endOffset();
+        boolean atEnd = !sifting && (position == machine.endOffset() || limit.stopsAt(position));
         if (found.isEmpty() && !last && !(atEnd && !waitsForMore)) {
             return Attempt.WAITING;
+        }
+        if (found.isEmpty() && limit.stopsAt(position)) {
+            filters.reportStopped(request);
         }
         answer(leader);
         return Attempt.ANSWERED;
@@ -115,6 +125,10 @@ final class FilteredFetch implements Poll {
         for (int i = 0; i < UNREAD_IN_A_ROW && position < leader.machine().endOffset(); i++) {
             List<QueueEntry> stretch =
                     leader.machine().messages().scan(position, Waits.bytes(request.getMaxBytes()), STRETCH);
+            stretch = limit.cut(stretch, position, leader);
+            if (stretch.isEmpty()) {
+                return;
+            }
             List<QueueEntry> readable = new ArrayList<>(stretch.size());
             for (QueueEntry entry : stretch) {
                 if (filter.mayMatch(entry.tagSummary())) {

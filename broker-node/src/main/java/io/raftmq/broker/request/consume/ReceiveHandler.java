@@ -54,12 +54,12 @@ final class ReceiveHandler implements ApiHandler {
                 call.answer(ReceiveResponse.newBuilder().setCancelled(true).build());
             });
         } else if (partition != null && flow.admitsReceive(call, request.getTopicUid(), asked.getGroup())) {
-            Filter filter = filters.get(call, asked);
+            GroupFilters.Resolved filter = filters.get(call, asked);
             if (filter == null) {
                 return;
             }
             long now = monotonicNanos.getAsLong();
-            boolean sifts = filter != Filter.ALL;
+            boolean sifts = filter.selection().own() != Filter.ALL;
             long deadline = sifts
                     ? Waits.sifting(now, request.getMaxWaitMs())
                     : Waits.deadlineNanos(now, request.getMaxWaitMs());

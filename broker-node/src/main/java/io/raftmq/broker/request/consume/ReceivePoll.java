@@ -17,7 +17,7 @@ import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.DeadLetterInfos;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.GroupFilters;
-import io.raftmq.broker.runtime.GroupScreen;
+import io.raftmq.broker.runtime.FilterScreens;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Poll;
@@ -37,18 +37,23 @@ import org.jspecify.annotations.Nullable;
 
 /** One receive, until it is answered. Owned by the partition's loop. */
 final class ReceivePoll implements Poll {
-    /** Of so many messages it is known what the filter says of them before more are looked at. */
-    private static final int ENOUGH_AHEAD = 4_096;
+    /** While messages for other members are due, the table cannot tell when the next one for this member is. */
+    private static final int LOOK_AGAIN_MS = 250;
 
     private final Call call;
     private final PartitionRuntime partition;
     private final BrokerCounters counters;
     private final ReceiveRequest request;
-    private final Filter filter;
+
     private final GroupFilters filters;
     private final long deadlineNanos;
+    /** Receives with one version have the same filter. */
+    private final String fate;
+
     private final FlowControl flow;
     private final CancelledReceives cancelled;
+
+    private GroupFilters.Resolved resolved;
     /** It waits for a quota, which may be its client's alone. */
     private boolean throttled;
 
@@ -59,7 +64,7 @@ final class ReceivePoll implements Poll {
             PartitionRuntime partition,
             BrokerCounters counters,
             ReceiveRequest request,
-            Filter filter,
+            GroupFilters.Resolved resolved,
             GroupFilters filters,
             long deadlineNanos,
             FlowControl flow,
@@ -70,7 +75,8 @@ final class ReceivePoll implements Poll {
         this.call = call;
         this.partition = partition;
         this.request = request;
-        this.filter = filter;
+        this.fate = request.getGroup() + ' ' + request.getSubscriptionVersion();
+        this.resolved = resolved;
         this.filters = filters;
         this.deadlineNanos = deadlineNanos;
     }
@@ -92,7 +98,7 @@ final class ReceivePoll implements Poll {
 
     @Override
     public @Nullable String sharesFate() {
-        return throttled || cancelled.contains(request.getCancelId()) ? null : request.getGroup();
+        return throttled || cancelled.contains(request.getCancelId()) ? null : fate;
     }
 
     @Override
@@ -101,10 +107,11 @@ final class ReceivePoll implements Poll {
             call.abandon(); // nothing is leased to who is gone
             return Attempt.ANSWERED;
         }
-        // An outdated filter would skip messages that only the new one matches.
-        if (filter != Filter.ALL && filters.failIfReplaced(call, request)) {
+        GroupFilters.Resolved current = filters.refresh(call, request, resolved);
+        if (current == null) {
             return Attempt.ANSWERED;
         }
+        resolved = current;
         // Asked at each try: while this receive was parked, others may have used up the quota.
         Allowance allowed = flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
         throttled = allowed.waitMs() > 0;
@@ -116,22 +123,32 @@ final class ReceivePoll implements Poll {
             retryAtMs = leader.nowMs() + allowed.waitMs();
             return Attempt.WAITING;
         }
-        GroupScreen known = known(leader);
+        FilterScreens known = sifts()
+                ? leader.screens().of(request.getGroup(), resolved.selection(), resolved.version(), leader.leader())
+                : null;
         Failure unreadable = known == null ? null : known.takeFailure();
         if (unreadable != null) {
             call.fail(unreadable);
             return Attempt.ANSWERED;
         }
-        Decision<Received> decision = decide(leader, within(allowed), known, last);
+        Sifting sifting = known != null ? known.sifting(last) : sifts() ? Sifting.nothingKnown() : null;
+        Decision<Received> decision = decide(leader, within(allowed), sifting);
+        if (known != null && sifting != null) {
+            known.read(sifting, leader, partition);
+        }
         if (decision instanceof Decision.Refused<Received> refused) {
             if (refused.code() == ErrorCode.BUSY && !last && request.getMaxWaitMs() > 0) {
                 retryAtMs = leader.nowMs() + refused.retryAfterMs();
                 return Attempt.WAITING; // an ack makes room, and with lanes a full table is nothing unusual
             }
-            leader.refuse(call, refused);
+            if (refused.code() == ErrorCode.STALE_SUBSCRIPTION && resolved.version() > 0) {
+                GroupFilters.failAsUnknown(call, request);
+            } else {
+                leader.refuse(call, refused);
+            }
             return Attempt.ANSWERED;
         }
-        lookAhead(leader, known);
+
         if (decision instanceof Decision.Await<Received> await) {
             await.entry().whenSettled(outcome -> settled(leader, outcome, await.answer(), last));
             return Attempt.ANSWERED;
@@ -142,50 +159,40 @@ final class ReceivePoll implements Poll {
             if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
                 return attempt(leader, true);
             }
-            retryAtMs = leader.leader().nextVisibleAt(request.getGroup());
+            retryAtMs = sifting != null && sifting.hasLeftDue()
+                    ? leader.nowMs() + LOOK_AGAIN_MS
+                    : leader.leader().nextVisibleAt(request.getGroup());
             return Attempt.WAITING;
         }
         answer(leader, received);
         return Attempt.ANSWERED;
     }
 
-    /** As far as is needed soon; while there are messages that may overtake others, as far as they go. */
-    private void lookAhead(LeaderContext leader, @Nullable GroupScreen known) {
-        if (known != null
-                && (known.screen().size() < ENOUGH_AHEAD
-                        || known.screen().end() < leader.leader().prioritiesEnd())) {
-            known.lookFurther(leader, partition);
-        }
+    private boolean sifts() {
+        return resolved.selection().own() != Filter.ALL;
     }
 
-    /** What the group's filter says of what comes; null if it has no filter, or has not begun here. */
-    private @Nullable GroupScreen known(LeaderContext leader) {
-        if (filter == Filter.ALL) {
-            return null;
-        }
-        long from = leader.leader().siftFrom(request.getGroup());
-        return from < 0 ? null : leader.screens().of(request.getGroup(), filter, from);
-    }
-
+    /** With the version of all filters that are applied, so that the partition refuses a leader whose metadata is older. */
     private ReceiveRequest within(Allowance allowed) {
-        return allowed.equals(Allowance.UNLIMITED)
+        return allowed.equals(Allowance.UNLIMITED) && resolved.version() == request.getSubscriptionVersion()
                 ? request
                 : request.toBuilder()
+                        .setSubscriptionVersion(resolved.version())
                         .setMaxMessages(Math.min(request.getMaxMessages(), allowed.messages()))
                         .setMaxBytes(Math.min(request.getMaxBytes(), allowed.bytes()))
                         .build();
     }
 
-    private Decision<Received> decide(
-            LeaderContext leader, ReceiveRequest allowed, @Nullable GroupScreen known, boolean last) {
-        if (filter == Filter.ALL) {
+    private Decision<Received> decide(LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting) {
+        if (sifting == null) {
             return leader.leader().decideReceive(allowed, leader.nowMs());
         }
-        Sifting sifting = known == null ? Sifting.nothingKnown() : new Sifting(known.screen(), last);
+
         Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, leader.nowMs());
         Screen screen = sifting.screen(); // begins where the cursor was
         long to = Math.min(screen.end(), leader.leader().siftFrom(request.getGroup()));
-        leader.filtered().add(request.getGroup(), screen.first(), to, from -> screen.countPassing(from, to));
+        leader.filtered().add(request.getGroup(), screen.first(), to, from -> sifting.countWanted(from, to));
+        leader.filtered().add(request.getGroup(), sifting.dismissed());
         return decision;
     }
 

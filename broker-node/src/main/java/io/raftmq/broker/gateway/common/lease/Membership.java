@@ -185,7 +185,7 @@ final class Membership {
     }
 
     private boolean membersMayDiffer() {
-        return client.image().featureLevel() > FeatureLevel.MEMBER_SUBSCRIPTIONS;
+        return client.image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
     }
 
     private static boolean isShared(ConsumerGroup group) {

@@ -8,8 +8,10 @@ public final class ConsumeHandlers {
     private ConsumeHandlers() {}
 
     public static void register(CommandTable table, GatewayContext context) {
-        Subscriptions subscriptions =
-                new Subscriptions(context.clients()::members, context.counters(), System::nanoTime);
+        Subscriptions subscriptions = new Subscriptions(
+                context.clients()::members,
+                context.counters(),
+                group -> context.node().api().image().group(group));
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
         PushGroups pushGroups = new PushGroups(System::nanoTime);

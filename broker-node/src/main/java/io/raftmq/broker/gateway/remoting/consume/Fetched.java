@@ -27,13 +27,7 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
         }
     }
 
-    /** @param lost called for each message that is skipped although another member wants it */
-    static Fetched of(
-            Response<FetchResponse> response,
-            Topic topic,
-            ReadAhead.Key pull,
-            StoredMessageWriter writer,
-            Runnable lost) {
+    static Fetched of(Response<FetchResponse> response, Topic topic, ReadAhead.Key pull, StoredMessageWriter writer) {
         FetchResponse header = response.header();
         String name = TopicNames.toClient(topic.name());
         List<Encoded> messages = new ArrayList<>();
@@ -53,8 +47,6 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
                 byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
                 messages.add(new Encoded(record.offset(), encoded, progress.bytes));
                 progress.bytes += encoded.length;
-            } else if (verdict == PullFilter.Verdict.LOSE) {
-                lost.run();
             }
             progress.cut = verdict == PullFilter.Verdict.STOP;
             progress.next = progress.cut ? record.offset() : record.offset() + 1;

@@ -2,12 +2,15 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
@@ -16,10 +19,12 @@ import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,6 +49,7 @@ final class GroupReporter {
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_MEMBERS = 10_000;
     private static final int MAX_TOPICS = 1_000;
+    private static final int MAX_FILTERS_PER_TOPIC = 16;
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_.%|-]+");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\p{Graph} ]");
 
@@ -58,6 +64,9 @@ final class GroupReporter {
     private final Set<String> inFlight = new HashSet<>();
     private final Set<String> failed = new HashSet<>();
     private final Set<String> warned = new HashSet<>();
+    /** By group, the topics that were reported as having different filters. */
+    private final Map<String, Set<String>> stopping = new HashMap<>();
+
     private List<GatewayNodes.Gateway> gateways = List.of();
     private long renewEveryNanos = TICK.toNanos();
     private long renewedNanos = System.nanoTime();
@@ -112,6 +121,7 @@ final class GroupReporter {
             renewedNanos = System.nanoTime();
             Set<String> groups = context.clients().consumerGroups();
             warned.retainAll(groups);
+            stopping.keySet().retainAll(groups);
             due.addAll(groups);
         }
         due.addAll(failed);
@@ -193,7 +203,40 @@ final class GroupReporter {
                         .addAllConflicts(subscriptions.describe(group)));
         filters.forEach((topic, filter) -> request.addSubscriptions(
                 ClassicSubscription.newBuilder().setTopic(topic).setFilter(filter)));
+        Map<String, Set<Selector>> inUse = subscriptions.inUse(group);
+        reportStops(group, inUse);
+        inUse.forEach((topic, selectors) -> selectors.stream()
+                .limit(filters.containsKey(topic) ? MAX_FILTERS_PER_TOPIC : 0)
+                .forEach(selector -> request.getMembersBuilder()
+                        .addFiltersBuilder()
+                        .setTopic(topic)
+                        .setFilter(spelling(group, topic, selector))));
         return request.build();
+    }
+
+    private void reportStops(String group, Map<String, Set<Selector>> inUse) {
+        HiddenRefusals refusals = context.node().refusals();
+        Set<String> topics = new HashSet<>();
+        inUse.forEach((topic, selectors) -> {
+            if (selectors.size() > 1) {
+                topics.add(topic);
+                refusals.report(Refusal.ofOtherFilter("rocketmq", group, topic));
+            }
+        });
+        Set<String> before = topics.isEmpty() ? stopping.remove(group) : stopping.put(group, topics);
+        if (before != null) {
+            before.removeAll(topics);
+            before.forEach(topic -> refusals.resolved(Refusal.Kind.SUBSCRIPTION, group, topic));
+        }
+    }
+
+    private String spelling(String group, String topic, Selector selector) {
+        return context.node()
+                .api()
+                .image()
+                .group(group)
+                .map(known -> SubscribedFilters.spelling(known, topic, selector.toString()))
+                .orElse(selector.toString());
     }
 
     private CompletableFuture<RegisterClassicGroupResponse> register(RegisterClassicGroupRequest request) {

@@ -1,28 +1,29 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.Properties;
+import io.raftmq.broker.filter.Selection;
+import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.MessageRecord;
-import java.util.Set;
+import java.util.List;
 
 /**
  * What a pull does with each message.
  *
  * @param ownIsGuess the client has sent no heartbeat on this connection yet, so {@code own} is another member's
- * @param others the subscriptions of the group's other members, if they conflict
- * @param holding whether the conflict is so recent that it may be a rolling change
+ * @param others the different filters of the group's other members, live or just gone
  */
-record PullFilter(Selector own, boolean ownIsGuess, Set<Selector> others, boolean holding) {
+record PullFilter(Selector own, boolean ownIsGuess, List<Filter> others) {
     enum Verdict {
         DELIVER,
         SKIP,
         /** The pull ends before the message, which stays for a member that wants it. */
-        STOP,
-        /** Skipped, although another member wants it. */
-        LOSE
+        STOP
     }
 
     static PullFilter of(Selector own) {
-        return new PullFilter(own, false, Set.of(), false);
+        return new PullFilter(own, false, List.of());
     }
 
     /** For the fetch; empty for all messages. */
@@ -35,14 +36,12 @@ record PullFilter(Selector own, boolean ownIsGuess, Set<Selector> others, boolea
         if (others.isEmpty() && own.fitsNative()) {
             return Verdict.DELIVER;
         }
-        if (own.matches(message)) {
+        Properties properties = StoredProperties.of(message);
+        if (own.filter().matches(properties)) {
             // A client drops the tags that it has not subscribed to.
-            boolean mayBeDropped = holding && ownIsGuess && !others.stream().allMatch(other -> other.matches(message));
+            boolean mayBeDropped = ownIsGuess && !others.stream().allMatch(other -> other.matches(properties));
             return mayBeDropped ? Verdict.STOP : Verdict.DELIVER;
         }
-        if (others.stream().noneMatch(other -> other.matches(message))) {
-            return Verdict.SKIP;
-        }
-        return holding ? Verdict.STOP : Verdict.LOSE;
+        return new Selection(own.filter(), others, List.of()).stops().matches(properties) ? Verdict.STOP : Verdict.SKIP;
     }
 }

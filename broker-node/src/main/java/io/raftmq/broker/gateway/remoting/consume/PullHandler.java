@@ -176,8 +176,8 @@ final class PullHandler implements CommandHandler {
         if (exchange.connection().isBehind()) {
             throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
         }
-        Runnable lost = () -> subscriptions.lost(key.group(), TopicNames.toClient(topic.name()));
-        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, context.writer(exchange.connection()), lost);
+
+        Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, context.writer(exchange.connection()));
         return StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
                 ? CompletableFuture.completedFuture(encode.get())
                 : exchange.offLoop(encode);

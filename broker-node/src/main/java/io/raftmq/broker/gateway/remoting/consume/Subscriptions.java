@@ -2,28 +2,29 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.SubscribedFilters;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GatewaySubscription;
-import java.time.Duration;
+import io.raftmq.meta.model.ConsumerGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,35 +32,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions of each group's live members, and the conflicts between them. Members divide a topic's queues, so a message
- * that a queue's owner filters out is lost for the others. Thread-safe.
+ * The subscriptions of each group's live members, and the conflicts between them. Members divide a topic's queues, so a queue
+ * stops at a message that only another member wants. Thread-safe.
  */
 final class Subscriptions {
-    /** For so long a conflict holds messages back instead of losing them, which covers a rolling change. */
-    static final Duration HOLD = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
     private static final int MAX_REPORTED = 10;
 
     private final Function<String, List<Member>> members;
     private final GatewayCounters counters;
-    private final LongSupplier nanos;
+    private final Function<String, Optional<ConsumerGroup>> registered;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     /** By group, then by topic. */
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
 
     /** @param holders the members of each distinct selector; one entry if members differ only in whether they have the topic */
-    private record Conflict(
-            Map<Selector, List<String>> holders, String text, long sinceNanos, AtomicBoolean lossLogged) {
+    private record Conflict(Map<Selector, List<String>> holders, String text) {
         boolean ofFilters() {
             return holders.size() > 1;
         }
     }
 
-    Subscriptions(Function<String, List<Member>> members, GatewayCounters counters, LongSupplier nanos) {
+    Subscriptions(
+            Function<String, List<Member>> members,
+            GatewayCounters counters,
+            Function<String, Optional<ConsumerGroup>> registered) {
         this.members = members;
         this.counters = counters;
-        this.nanos = nanos;
+        this.registered = registered;
     }
 
     /** Takes no lock, so the directory may call it under its own. */
@@ -80,18 +81,50 @@ final class Subscriptions {
      */
     PullFilter filter(String group, String topic, @Nullable Member puller, @Nullable Selector sent) {
         Selector own = sent != null ? sent : subscribed(group, topic, puller);
-        Conflict conflict = conflictsOf(group).get(topic);
-        if (conflict == null
-                || !conflict.ofFilters()
-                || (puller != null && puller.consumer().getBroadcast())) {
+        if (puller != null && puller.consumer().getBroadcast()) {
             return PullFilter.of(own);
         }
-        List<String> onlyPuller = puller == null ? List.of() : List.of(puller.id());
-        Set<Selector> others = new HashSet<>(conflict.holders().keySet());
-        others.removeIf(selector ->
-                selector.equals(own) || onlyPuller.equals(conflict.holders().get(selector)));
-        boolean holding = nanos.getAsLong() - conflict.sinceNanos() < HOLD.toNanos();
-        return new PullFilter(own, sent == null && puller == null, others, holding);
+        List<Filter> others = ofDeparted(group, topic, own);
+        Conflict conflict = conflictsOf(group).get(topic);
+        if (conflict != null && conflict.ofFilters()) {
+            List<String> onlyPuller = puller == null ? List.of() : List.of(puller.id());
+            conflict.holders().forEach((selector, holders) -> {
+                if (!selector.equals(own) && !onlyPuller.equals(holders)) {
+                    others.add(selector.filter());
+                }
+            });
+        }
+        return others.isEmpty() ? PullFilter.of(own) : new PullFilter(own, sent == null && puller == null, others);
+    }
+
+    /** The filters that the metadata still awaits, and that no live member has. They only end while the topic has a subscriber. */
+    private List<Filter> ofDeparted(String group, String topic, Selector own) {
+        String name = TopicNames.toNative(topic);
+        List<Filter> departed = new ArrayList<>(0);
+        registered
+                .apply(group)
+                .ifPresent(known -> departed.addAll(
+                        SubscribedFilters.selection(known, name, own.filter()).awaited()));
+        if (!departed.isEmpty()) {
+            Set<Selector> live = inUse(group).getOrDefault(name, Set.of());
+            departed.removeIf(filter ->
+                    live.isEmpty() || live.stream().map(Selector::filter).anyMatch(filter::equals));
+        }
+        return departed;
+    }
+
+    /** The selectors of the members that divide queues, by native topic name. */
+    Map<String, Set<Selector>> inUse(String group) {
+        Map<String, Set<Selector>> byTopic = new TreeMap<>();
+        holdersByTopic(sharing(group))
+                .forEach((topic, holders) -> byTopic.put(TopicNames.toNative(topic), holders.keySet()));
+        return byTopic;
+    }
+
+    private List<Member> sharing(String group) {
+        return members.apply(group).stream()
+                .filter(member -> !member.consumer().getBroadcast())
+                .toList();
     }
 
     private Selector subscribed(String group, String topic, @Nullable Member puller) {
@@ -108,19 +141,6 @@ final class Subscriptions {
     static Stream<Member> newestFirst(List<Member> members) {
         return members.stream()
                 .sorted(Comparator.comparingLong(member -> -member.client().getChangedMs()));
-    }
-
-    /** Counts a message with the verdict {@code LOSE}. */
-    void lost(String group, String topic) {
-        counters.conflictSkipped().increment();
-        Conflict conflict = conflictsOf(group).get(topic);
-        if (conflict != null && !conflict.lossLogged().getAndSet(true)) {
-            LOG.warn(
-                    "group {} has had conflicting subscriptions for {} minutes and now skips messages that some members want; {}",
-                    quote(group),
-                    HOLD.toMinutes(),
-                    conflict.text());
-        }
     }
 
     /** The group's conflicts, for a person. */
@@ -146,12 +166,11 @@ final class Subscriptions {
     }
 
     private SortedMap<String, Conflict> find(String group, Map<String, Conflict> known) {
-        List<Member> sharing = members.apply(group).stream()
-                .filter(member -> !member.consumer().getBroadcast())
-                .toList();
+        List<Member> sharing = sharing(group);
         SortedMap<String, Conflict> found = new TreeMap<>();
         int logged = 0;
-        for (var entry : holdersByTopic(sharing).entrySet()) {
+        for (var entry :
+                holdersByTopic(sharing.size() > 1 ? sharing : List.of()).entrySet()) {
             String topic = entry.getKey();
             Map<Selector, List<String>> holders = entry.getValue();
             int missing = sharing.size()
@@ -159,12 +178,9 @@ final class Subscriptions {
             if (holders.size() == 1 && missing == 0) {
                 continue;
             }
-            Conflict conflict =
-                    new Conflict(holders, text(topic, holders, missing), nanos.getAsLong(), new AtomicBoolean());
+            Conflict conflict = new Conflict(holders, text(topic, holders, missing));
             Conflict before = known.get(topic);
-            if (before != null && before.ofFilters() == conflict.ofFilters()) {
-                conflict = new Conflict(holders, conflict.text(), before.sinceNanos(), before.lossLogged());
-            } else {
+            if (before == null || before.ofFilters() != conflict.ofFilters()) {
                 counters.subscriptionConflicts().increment();
                 if (logged++ < MAX_REPORTED) {
                     LOG.warn("group {} has conflicting subscriptions; {}", quote(group), conflict.text());
@@ -177,7 +193,7 @@ final class Subscriptions {
 
     private static Map<String, Map<Selector, List<String>>> holdersByTopic(List<Member> members) {
         Map<String, Map<Selector, List<String>>> byTopic = new HashMap<>();
-        for (Member member : members.size() > 1 ? members : List.<Member>of()) {
+        for (Member member : members) {
             for (GatewaySubscription subscription : member.consumer().getSubscriptionsList()) {
                 if (SystemTopic.RETRY.matches(subscription.getTopic())) {
                     continue; // clients add these themselves
@@ -202,10 +218,10 @@ final class Subscriptions {
                 .limit(2)
                 .map(entry -> quote(entry.getValue().get(0)) + " subscribes to "
                         + quote(entry.getKey().toString()))
-                .collect(Collectors.joining(
-                        ", but ",
-                        "topic " + quote(topic) + ": ",
-                        "; queues stall for up to " + HOLD.toMinutes()
-                                + " minutes, then messages are skipped; use the same subscription in all members"));
+                .collect(
+                        Collectors.joining(
+                                ", but ",
+                                "topic " + quote(topic) + ": ",
+                                "; a queue stops at a message that only another member wants; use the same filter in all members"));
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
  * @param malformed connections closed because of an unreadable frame
  * @param omittedProperties properties of native messages that RocketMQ's format cannot carry
  * @param subscriptionConflicts times that the members of a group began to differ in their subscriptions to a topic
- * @param conflictSkipped messages that a pull skipped although another member of its group wanted them
+ * @param conflictSkipped stays 0; its metric is kept for existing dashboards
  */
 public record GatewayCounters(
         AtomicInteger connections,

@@ -10,16 +10,20 @@ import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {
     private final List<Member> members = new ArrayList<>();
     private final GatewayCounters counters = new GatewayCounters();
-    private long nanos;
-    private final Subscriptions subscriptions = new Subscriptions(group -> members, counters, () -> nanos);
+    private Optional<ConsumerGroup> registered = Optional.empty();
+    private final Subscriptions subscriptions = new Subscriptions(group -> members, counters, group -> registered);
 
     private Member join(String id, String topic, String tags) {
         Member member = new Member(
@@ -68,7 +72,7 @@ class SubscriptionsTest {
     }
 
     @Test
-    void aConflictHoldsMessagesBackForTenMinutes() {
+    void aConflictHoldsMessagesBack() {
         Member old = join("old", "t", "a");
         join("new", "t", "a || b");
         assertThat(subscriptions.filter("g", "t", old, null).nativeFilter()).isEmpty();
@@ -78,9 +82,8 @@ class SubscriptionsTest {
         assertThat(verdict(null, "a")).isEqualTo(Verdict.DELIVER);
         assertThat(verdict(null, "b")).as("the puller may be the old member").isEqualTo(Verdict.STOP);
 
-        nanos += Subscriptions.HOLD.toNanos();
         join("third", "t", "a");
-        assertThat(verdict(old, "b")).isEqualTo(Verdict.LOSE);
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
         assertThat(counters.subscriptionConflicts().sum()).isEqualTo(1);
         assertThat(subscriptions.describe("g"))
                 .singleElement()
@@ -89,17 +92,17 @@ class SubscriptionsTest {
     }
 
     @Test
-    void aLaterConflictHoldsMessagesBackAgain() {
-        Member old = join("old", "t", "a");
-        Member other = join("new", "t", "b");
-        subscriptions.refresh("g");
-        members.remove(other);
-        subscriptions.changed("g");
-        assertThat(subscriptions.describe("g")).isEmpty();
+    void aQueueWaitsForTheFilterOfAMemberThatHasJustLeft() {
+        registered = Optional.of(new ConsumerGroup(
+                "g", GroupMode.QUEUE_BOUND, 1, 1, 0, new TreeMap<>(Map.of("t", "b")), new TreeMap<>()));
+        assertThat(subscriptions.filter("g", "t", null, Selector.of("TAG", "a")).others())
+                .as("without a subscriber the wait would never end")
+                .isEmpty();
+        Member next = join("new", "t", "a");
 
-        nanos += Subscriptions.HOLD.toNanos();
-        join("new", "t", "b");
-        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
+        assertThat(verdict(next, "a")).isEqualTo(Verdict.DELIVER);
+        assertThat(verdict(next, "b")).isEqualTo(Verdict.STOP);
+        assertThat(verdict(next, "c")).isEqualTo(Verdict.SKIP);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.raftmq.rocketmq.grpc;
 
 import static io.raftmq.rocketmq.grpc.Fixture.LONG;
 import static io.raftmq.rocketmq.grpc.Fixture.admin;
-import static io.raftmq.rocketmq.grpc.Fixture.await;
 import static io.raftmq.rocketmq.grpc.Fixture.bodies;
 import static io.raftmq.rocketmq.grpc.Fixture.receive;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,22 +63,17 @@ class SimpleConsumerTest {
     }
 
     @Test
-    void aMemberWithAnotherFilterIsRefusedUntilTheOldOneHasLeft() throws Exception {
+    void membersWithDifferentFiltersGetTheirOwnMessages() throws Exception {
         SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         assertThat(old.receive(1, LONG)).isEmpty();
         SimpleConsumer changed = fixture.simple(fixture.group, fixture.topic, new FilterExpression("b"));
 
-        assertThatThrownBy(() -> changed.receive(1, LONG)).hasMessageContainingAll("40010", "=a}", "=b}");
-        fixture.close(old);
+        assertThat(changed.receive(1, LONG)).isEmpty();
+        Producer producer = fixture.producer();
+        producer.send(fixture.message("old").setTag("a").build());
+        producer.send(fixture.message("new").setTag("b").build());
 
-        await(
-                "the new filter",
-                () -> "b"
-                        .equals(admin().describeGroup(fixture.group)
-                                .orElseThrow()
-                                .subscriptions()
-                                .get(fixture.topic)));
-        fixture.producer().send(fixture.message("new").setTag("b").build());
         assertThat(bodies(receive(changed, 1, LONG))).containsExactly("new");
+        assertThat(bodies(receive(old, 1, LONG))).containsExactly("old");
     }
 }

@@ -1,0 +1,209 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.Filter;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.PushConsumer;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.PushMode;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members of one group with different filters, on a real node. A message's body is its tag and a number. */
+@Tag("cluster")
+@SuppressWarnings("NullAway.Init") // set by JUnit
+class MemberFiltersTest {
+    private static final Duration LEASE = Duration.ofMinutes(5);
+    private static final Duration WAIT = Duration.ofMillis(100);
+
+    @TempDir
+    static Path dir;
+
+    private static TestCluster cluster;
+    private static RaftMqClient client;
+    private static Producer producer;
+
+    private String name;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new TestCluster(dir, 1, Map.of());
+        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
+        producer = client.producer(ProducerOptions.builder().build());
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void createTopic(TestInfo test) {
+        name = test.getTestMethod().orElseThrow().getName();
+        client.admin().createTopic(name, 1, TopicSettings.defaults());
+    }
+
+    @Test
+    void eachMemberGetsItsOwnMessagesAndRetries() throws Exception {
+        try (SimpleConsumer one = member("a", 0);
+                SimpleConsumer two = member("b", 0)) {
+            send(null, "a1", "b1", "c1", "a2", "b2");
+            List<MessageView> first = expect(one, "a1", "a2");
+            one.retry(first.get(0), Duration.ZERO);
+            one.ack(first.get(1));
+            two.ack(expect(two, "b1", "b2"));
+            one.ack(expect(one, "a1"));
+
+            assertThat(progress().outstanding()).isZero();
+            assertThat(progress().filtered()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aMessageGroupKeepsItsOrderAcrossMembers() throws Exception {
+        try (SimpleConsumer one = member("a", 0);
+                SimpleConsumer two = member("b", 0)) {
+            send("key", "a1", "b1", "c1", "a2");
+            assertThat(two.receive(10, LEASE, WAIT)).isEmpty();
+            one.ack(expect(one, "a1"));
+            assertThat(one.receive(10, LEASE, WAIT)).isEmpty();
+            two.ack(expect(two, "b1"));
+            one.ack(expect(one, "a2"));
+        }
+    }
+
+    @Test
+    void aRollbackGetsWhatTheWithdrawnRevisionDidNotWant() throws Exception {
+        member("a || b", 1).close();
+        try (SimpleConsumer withdrawn = member("a", 2)) {
+            send(null, "b1", "a1", "b2", "a2");
+            withdrawn.ack(expect(withdrawn, "a1", "a2"));
+        }
+        try (SimpleConsumer back = client.simpleConsumer(options("b||a", 1))) {
+            expect(back, "b1", "b2");
+        }
+    }
+
+    @Test
+    void keptMessagesAreCheckedAgainAfterARestart() throws Exception {
+        member("b", 0).close();
+        member("c", 0).close();
+        try (SimpleConsumer one = member("a", 0)) {
+            send(null, "b1", "c1", "b2", "a1");
+            one.ack(expect(one, "a1"));
+        }
+        cluster.stop(1);
+        cluster.start(1);
+        try (SimpleConsumer two = client.simpleConsumer(options("b", 0))) {
+            two.ack(expect(two, "b1", "b2"));
+            assertThat(progress().outstanding()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anotherSpellingIsNoDifference() {
+        member("sql: a > 1 AND b = 'x'", 0).close();
+        member("SQL:(b='x') and a>1", 0).close();
+        GroupDescription group = client.admin().describeGroup(name).orElseThrow();
+        assertThat(group.subscriptions()).containsEntry(name, "sql: a > 1 AND b = 'x'");
+    }
+
+    @Test
+    void aConditionReadsTheMessageGroupAndTheUniqueId() throws Exception {
+        try (SimpleConsumer member = member("sql: __SHARDINGKEY = 'k' OR UNIQ_KEY = 'b2'", 0)) {
+            send(null, "b1", "b2");
+            send("k", "a1");
+            expect(member, "b2", "a1");
+        }
+    }
+
+    @Test
+    void aPartitionsOwnerStopsAtAMessageForAnotherMember() throws Exception {
+        List<String> got = new CopyOnWriteArrayList<>();
+        try (PushConsumer wider = exclusive("a || b", got)) {
+            try (PushConsumer owner = exclusive("a", got)) {
+                owner.start();
+                wider.start();
+                send(null, "c1", "a1", "b1", "a2");
+                Nodes.await("the first message is committed", () -> progress().offset() >= 2);
+            }
+            Nodes.await("the rest", () -> got.contains("a2"));
+            assertThat(got).containsExactly("a1", "b1", "a2");
+        }
+    }
+
+    private PushConsumer exclusive(String filter, List<String> got) {
+        return client.pushConsumer(
+                PushConsumerOptions.builder(name)
+                        .subscribe(name, filter)
+                        .mode(PushMode.EXCLUSIVE)
+                        .orderly(true)
+                        .build(),
+                message -> {
+                    got.add(message.bodyAsString());
+                    return ConsumeResult.SUCCESS;
+                });
+    }
+
+    private SimpleConsumerOptions options(String filter, int revision) {
+        return SimpleConsumerOptions.builder(name)
+                .subscribe(name, new Filter(filter))
+                .revision(revision)
+                .startFrom(StartFrom.earliest())
+                .build();
+    }
+
+    private SimpleConsumer member(String filter, int revision) {
+        SimpleConsumer member = client.simpleConsumer(options(filter, revision));
+        assertThat(member.receive(1, LEASE, Duration.ZERO)).isEmpty();
+        return member;
+    }
+
+    private void send(@Nullable String messageGroup, String... bodies) {
+        producer.sendBatch(Stream.of(bodies)
+                .map(body -> Message.builder(name)
+                        .tag(body.substring(0, 1))
+                        .uniqueId(body)
+                        .body(body))
+                .map(message -> (messageGroup == null ? message : message.messageGroup(messageGroup)).build())
+                .toList());
+    }
+
+    private static List<MessageView> expect(SimpleConsumer member, String... bodies) throws Exception {
+        List<MessageView> got = new ArrayList<>();
+        Nodes.await(
+                List.of(bodies).toString(),
+                () -> got.addAll(member.receive(10, LEASE, WAIT)) && got.size() >= bodies.length);
+        assertThat(got).extracting(MessageView::bodyAsString).containsExactly(bodies);
+        return got;
+    }
+
+    private GroupDescription.Progress progress() {
+        return client.admin().groupProgress(name, name).get(0);
+    }
+}

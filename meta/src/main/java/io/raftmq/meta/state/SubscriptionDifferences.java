@@ -1,0 +1,69 @@
+package io.raftmq.meta.state;
+
+import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.TopicFilter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes how the subscriptions of a group's members differ. The gateways do that for live classic members. */
+final class SubscriptionDifferences {
+    private static final int MAX_LINES = 10;
+    private static final int MAX_FILTER_CHARS = 200;
+
+    private SubscriptionDifferences() {}
+
+    static List<String> describe(ConsumerGroup group, SubscriptionUse use) {
+        if (group.mode() == GroupMode.BROADCAST) {
+            return List.of();
+        }
+        return group.subscriptions().keySet().stream()
+                .flatMap(topic -> ofTopic(group, topic, use).stream())
+                .limit(MAX_LINES)
+                .toList();
+    }
+
+    private static List<String> ofTopic(ConsumerGroup group, String topic, SubscriptionUse use) {
+        boolean shared = group.mode() == GroupMode.SHARED;
+        List<String> lines = new ArrayList<>();
+        List<String> inUse = new ArrayList<>();
+        int subscribers = 0;
+        for (String filter : group.sets().filtersOf(topic)) {
+            TopicFilter subscription = new TopicFilter(topic, filter);
+            List<String> members = use.membersWith(subscription);
+            subscribers += members.size();
+            if (members.isEmpty()) {
+                lines.add(name(subscription) + " has no live member; for a while, messages that only it matches "
+                        + (shared ? "are kept" : "stop their partitions") + " in case it returns");
+            } else {
+                inUse.add(quoted(members.get(0)) + " subscribes to " + quoted(filter));
+            }
+        }
+        if (subscribers == 0) {
+            lines.clear();
+        }
+        if (!group.classic() && inUse.size() > 1) {
+            lines.add(
+                    "topic " + topic + ": " + inUse.get(1) + ", but " + inUse.get(0)
+                            + (shared
+                                    ? "; each message goes to one member whose filter matches it"
+                                    : "; a partition stops at a message that only another member wants; use the same filter in all members"));
+        }
+        if (!group.classic() && subscribers < use.members().size()) {
+            lines.add("topic " + topic + ": " + subscribers + " of "
+                    + use.members().size() + " members subscribe to it; its messages wait for those that do");
+        }
+        return lines;
+    }
+
+    static String name(TopicFilter subscription) {
+        return "topic " + subscription.topic() + ": the filter " + quoted(subscription.filter());
+    }
+
+    private static String quoted(String text) {
+        return "'"
+                + Printable.line(text.length() <= MAX_FILTER_CHARS ? text : text.substring(0, MAX_FILTER_CHARS) + "...")
+                + "'";
+    }
+}

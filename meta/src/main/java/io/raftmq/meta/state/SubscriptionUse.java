@@ -1,0 +1,121 @@
+package io.raftmq.meta.state;
+
+import io.raftmq.meta.model.SubscriptionSets;
+import io.raftmq.meta.model.TopicFilter;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Which members of one group use which subscriptions, and when each was last used. Only the metadata leader knows it. */
+final class SubscriptionUse {
+    private final Map<String, Set<TopicFilter>> byMember = new TreeMap<>();
+    private final Map<TopicFilter, Long> lastUsed = new HashMap<>();
+    /** Those whose time was started again since their last use. */
+    private final Set<TopicFilter> extended = new HashSet<>();
+
+    private long knownSince;
+    private long activeSince;
+
+    /** @param knownSince counts as the last use of a subscription that this leader has not seen in use */
+    SubscriptionUse(long knownSince) {
+        this.knownSince = knownSince;
+        this.activeSince = knownSince;
+    }
+
+    void use(String member, Set<TopicFilter> subscriptions, long now) {
+        if (byMember.isEmpty()) {
+            activeSince = now;
+        }
+        leave(member, now);
+        // Equal sets are shared: a group may have thousands of members with a thousand topics each.
+        byMember.put(
+                member,
+                distinctExcept(member).stream()
+                        .filter(subscriptions::equals)
+                        .findAny()
+                        .orElse(subscriptions));
+        touch(subscriptions, now);
+    }
+
+    void leave(String member, long now) {
+        touch(of(member), now);
+        byMember.remove(member);
+    }
+
+    private void touch(Set<TopicFilter> subscriptions, long now) {
+        subscriptions.forEach(subscription -> lastUsed.put(subscription, now));
+        extended.removeAll(subscriptions);
+    }
+
+    void retainMembers(Predicate<String> live) {
+        byMember.keySet().removeIf(live.negate());
+    }
+
+    void retainSubscriptions(SubscriptionSets sets) {
+        lastUsed.keySet().removeIf(each -> !sets.filtersOf(each.topic()).contains(each.filter()));
+        extended.retainAll(lastUsed.keySet());
+    }
+
+    /** Empty if the member is not known. */
+    Set<TopicFilter> of(String member) {
+        return byMember.getOrDefault(member, Set.of());
+    }
+
+    Set<TopicFilter> ofOthers(String member) {
+        Set<TopicFilter> all = new HashSet<>();
+        distinctExcept(member).forEach(all::addAll);
+        return all;
+    }
+
+    private Set<Set<TopicFilter>> distinctExcept(String member) {
+        Set<Set<TopicFilter>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        byMember.forEach((other, subscriptions) -> {
+            if (!other.equals(member)) {
+                distinct.add(subscriptions);
+            }
+        });
+        return distinct;
+    }
+
+    Set<String> members() {
+        return Collections.unmodifiableSet(byMember.keySet());
+    }
+
+    List<String> membersWith(TopicFilter subscription) {
+        return byMember.keySet().stream()
+                .filter(member -> of(member).contains(subscription))
+                .toList();
+    }
+
+    long unusedForMs(TopicFilter subscription, long now) {
+        return now - lastUsed.getOrDefault(subscription, knownSince);
+    }
+
+    /** Only once after each use, or members that always run briefly would wait for it for ever. */
+    boolean mayExtend(TopicFilter subscription) {
+        return !extended.contains(subscription);
+    }
+
+    /** Starts its time again. */
+    void extend(TopicFilter subscription, long now) {
+        extended.add(subscription);
+        lastUsed.put(subscription, now);
+    }
+
+    /** How long the group has had members without a break. */
+    long activeForMs(long now) {
+        return byMember.isEmpty() ? 0 : now - activeSince;
+    }
+
+    void forgive(long pausedMs) {
+        knownSince += pausedMs;
+        activeSince += pausedMs;
+        lastUsed.replaceAll((subscription, at) -> at + pausedMs);
+    }
+}
