@@ -59,4 +59,7 @@
       </footer>
     @endif
   @endif
+  @for(Cell footnote : table.footnotes)
+    <footer>${view.format(footnote)}</footer>
+  @endfor
 </section>

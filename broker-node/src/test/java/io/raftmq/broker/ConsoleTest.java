@@ -259,6 +259,10 @@ class ConsoleTest {
             consumer.retry(message, Duration.ofHours(1));
             Nodes.await("blocked", () -> page("/groups/audit").contains("Blocked FIFO message groups"));
             assertThat(page("/")).contains("Blocked FIFO message groups in audit");
+            Nodes.await(
+                    "the ledger",
+                    () -> page("/groups/audit")
+                            .matches("(?s).*id=\"ledger\".*#ledger\">Retrying<.*data-row=\"events\".*"));
             assertThat(page("/groups/audit/outstanding?topic=events")).contains(Links.message(message.id()));
         }
         act(

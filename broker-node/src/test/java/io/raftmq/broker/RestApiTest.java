@@ -256,6 +256,10 @@ class RestApiTest {
                 "POST /groups/workers/ack",
                 "{'receipts': ['" + receive("workers", "work").text("/messages/0/receipt") + "']}");
         assertThat(ok("GET /groups/workers").text("/lag")).isEqualTo("0");
+        var ledger = ok("GET /groups/workers/ledger?topic=work");
+        assertThat(Stream.of("total", "acknowledged", "deadLettered", "discrepancy")
+                        .map(part -> ledger.text("/topics/0/counts/" + part)))
+                .containsExactly("2", "1", "1", "0");
         assertThat(ok("POST /messages/" + id + "/redeliver", "{'group': 'workers'}")
                         .text("/offered"))
                 .isEqualTo("true");
@@ -278,6 +282,8 @@ class RestApiTest {
                         "GET /groups/careful/dead-letters?topic=speled|",
                         "DELETE /groups/careful/dead-letters?topic=speled|",
                         "GET /groups/carefull/dead-letters|",
+                        "GET /groups/carefull/ledger|",
+                        "GET /groups/careful/ledger?topic=speled|",
                         "POST /groups/careful/dead-letters/resend|{'topic': 'speled'}",
                         "POST /groups/careful/skip|{'topic': 'speled'}",
                         "POST /groups/careful/reset-offset|{'topic': 'speled', 'to': '0', 'partition': 0}",

@@ -2,6 +2,7 @@ package io.raftmq.client;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,22 @@ public interface Admin {
      */
     default PartitionUsage.Report usage(List<String> topics) {
         throw new UnsupportedOperationException("usage");
+    }
+
+    /** Accounts for every offset of a group's topics, waiting 5 seconds for a partition's leader. */
+    default GroupLedger groupLedger(String group) {
+        return groupLedger(group, List.of(), Duration.ofSeconds(5));
+    }
+
+    /**
+     * Accounts for every offset of some topics in a group.
+     *
+     * @param topics an empty list for the subscribed ones and, for pull and classic consumers, all in which the group has offsets
+     * @param wait how long to wait for a partition before it is reported as unavailable; the client's timeout also applies
+     * @throws RaftMqException UNKNOWN_GROUP, or UNKNOWN_TOPIC if a given topic does not exist
+     */
+    default GroupLedger groupLedger(String group, List<String> topics, Duration wait) {
+        throw new UnsupportedOperationException("groupLedger");
     }
 
     /**

@@ -17,6 +17,7 @@ public final class Observation {
             ApiKey.DESCRIBE_GROUP,
             ApiKey.LIST_REFUSALS,
             ApiKey.DESCRIBE_PARTITION,
+            ApiKey.GROUP_LEDGER,
             ApiKey.LIST_CLIENTS,
             ApiKey.LIST_PRODUCERS,
             ApiKey.LIST_QUOTAS,

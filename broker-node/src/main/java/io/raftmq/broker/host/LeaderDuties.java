@@ -2,6 +2,7 @@ package io.raftmq.broker.host;
 
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.runtime.Subscribers;
@@ -127,9 +128,12 @@ final class LeaderDuties {
                     .orElse(null);
             RaftGroup group = runtime.group();
             if (config != null && group != null) {
+                String topic =
+                        image.topic(runtime.id().topicUid()).orElseThrow().name();
                 runtime.applyRetention(
                         new Retention(config.retentionMs(), config.retentionBytes(), 0),
-                        Subscribers.of(image, runtime.id().topicUid()));
+                        Subscribers.of(image, runtime.id().topicUid()),
+                        () -> Audience.firstVersions(image.groups().values(), topic));
             }
         }
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Messages that partitions led here deleted for lack of space, by topic and by group. Keeps the most recent rows. Thread-safe. */
 public final class EarlyDeletions {
@@ -15,18 +16,26 @@ public final class EarlyDeletions {
     private record Key(String topic, String group) {}
 
     private final Map<Key, EarlyDeletion> rows = new LinkedHashMap<>();
+    private final Map<Key, EarlyDeletion> outsideLedgers = new LinkedHashMap<>();
     private long messages;
     private long unconsumed;
 
     /** Counts one trim; {@code lost} says how many of its messages each group had not consumed. */
-    public synchronized void add(String topic, long deleted, long notConsumed, Map<String, Long> lost, long nowMs) {
+    public synchronized void add(
+            String topic, long deleted, long notConsumed, Map<String, Long> lost, Set<String> inLedgers, long nowMs) {
         messages += deleted;
         unconsumed += notConsumed;
-        lost.forEach((group, count) -> add(new Key(topic, group), count, count, nowMs));
-        add(new Key(topic, ""), deleted, notConsumed, nowMs);
+        lost.forEach((group, count) -> {
+            add(rows, new Key(topic, group), count, count, nowMs);
+            if (!inLedgers.contains(group)) {
+                add(outsideLedgers, new Key(topic, group), count, count, nowMs);
+            }
+        });
+        add(rows, new Key(topic, ""), deleted, notConsumed, nowMs);
+        add(outsideLedgers, new Key(topic, ""), deleted, notConsumed, nowMs);
     }
 
-    private void add(Key key, long deleted, long notConsumed, long nowMs) {
+    private static void add(Map<Key, EarlyDeletion> rows, Key key, long deleted, long notConsumed, long nowMs) {
         EarlyDeletion before = Objects.requireNonNullElse(rows.remove(key), EarlyDeletion.getDefaultInstance());
         rows.put(
                 key,
@@ -47,6 +56,11 @@ public final class EarlyDeletions {
         List<EarlyDeletion> all = new ArrayList<>(rows.values());
         Collections.reverse(all);
         return all;
+    }
+
+    /** The topics' totals, and those losses of groups that no replicated ledger counts. */
+    public synchronized List<EarlyDeletion> outsideLedgers() {
+        return List.copyOf(outsideLedgers.values());
     }
 
     public synchronized long consumed() {

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
+import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
@@ -261,6 +262,11 @@ public final class PartitionMachine {
     /** Where the consumer groups stand. */
     public GroupStandings groups() {
         return loaded().groups;
+    }
+
+    /** What became of each group's messages. */
+    public GroupLedgers ledgers() {
+        return new GroupLedgers(state());
     }
 
     /** What the groups' dead letter queues hold. */

@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FindMessagesRequest;
+import io.raftmq.client.wire.proto.GroupLedgerRequest;
 import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListProducersRequest;
@@ -197,6 +198,10 @@ final class ApiRules {
                 CommitOffsetRequest.parser(),
                 CommitOffsetRequest::getTopicUid,
                 CommitOffsetRequest::getGroup);
+        rule(
+                ApiKey.GROUP_LEDGER,
+                GroupLedgerRequest.parser(),
+                (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
         rule(
                 ApiKey.FETCH_OFFSET,
                 FetchOffsetRequest.parser(),

@@ -34,6 +34,9 @@ final class GroupRoutes {
         api.observe("describeGroup", GROUP, "Shows a group's mode, subscriptions, members, offsets and lag")
                 .with("topic", "Only this topic")
                 .returns("Group", in -> CliModels.describeGroup(in.admin(), in.group(), in.text("topic")));
+        api.observe("groupLedger", GROUP + "/ledger", "Shows what became of every message of a group's topics")
+                .with("topic", "Only this topic, subscribed or not")
+                .returns("Ledger", in -> CliModels.groupLedger(in.admin(), in.group(), in.text("topic")));
         api.change(
                         "alterGroup",
                         "PATCH",

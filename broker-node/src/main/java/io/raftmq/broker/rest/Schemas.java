@@ -78,6 +78,16 @@ final class Schemas {
             Map.entry(
                     "Lag",
                     "group topics:[text] lag:int active:int ready:int inFlight:int retrying:int fifoWaiting:int deadLetters:int ageSeconds:number"),
+            Map.entry(
+                    "Ledger",
+                    "group complete:bool balanced:bool counts:LedgerCounts topics:[LedgerTopic] unavailable:[LedgerGap] notes:[LedgerNote]"),
+            Map.entry(
+                    "LedgerCounts",
+                    "total:int beforeStart:int acknowledged:int committed:int filtered:int expired:int skipped:int deletedByRetention:int deletedForSpace:int lost:int deadLettered:int unknown:int retrying:int inFlight:int waiting:int discrepancy:int"),
+            Map.entry("LedgerTopic", "topic counts:LedgerCounts partitions:[LedgerPartition]"),
+            Map.entry("LedgerPartition", "partition:int counts:LedgerCounts"),
+            Map.entry("LedgerGap", "topic partition:int reason"),
+            Map.entry("LedgerNote", "code text"),
             Map.entry("OffsetMove", "topic partition:int offset:id lag:int oldOffset:id oldLag:int dryRun:bool"),
             Map.entry("GroupCopy", "topic partition:int offset:id stateAt"),
             Map.entry("Sent", "id topic partition:int offset:id storeTime:time duplicate:bool"),

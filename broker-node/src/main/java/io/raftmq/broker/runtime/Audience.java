@@ -6,10 +6,12 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.SpareEntries;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -41,8 +43,19 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
         return all;
     }
 
+    /** The first subscription version of each of these groups that is owed a partition of the topic before it starts there. */
+    public static Map<String, Long> firstVersions(Collection<ConsumerGroup> groups, String topic) {
+        Map<String, Long> versions = new TreeMap<>();
+        for (ConsumerGroup group : groups) {
+            if (Subscribers.countsUnstarted(group, topic)) {
+                versions.put(group.name(), group.firstVersion());
+            }
+        }
+        return versions;
+    }
+
     /** A classic group's subscriptions are those of its live members, so it keeps its backlog while this topic's members are down. */
-    private static Predicate<String> owed(MetadataImage image, long topicUid) {
+    public static Predicate<String> owed(MetadataImage image, long topicUid) {
         Predicate<String> subscribes = Subscribers.of(image, topicUid);
         return name -> image.group(name)
                 .map(group -> group.classic() || subscribes.test(name))

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -160,8 +161,8 @@ public final class LeaderContext {
     }
 
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
-    void applyRetention(Retention retention, Predicate<String> subscribes) {
-        trim(retention, subscribes);
+    void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        trim(retention, subscribes, subscribers);
         leader().decideForgetProducers(nowMs());
         leader().decideForgetClaims(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
@@ -173,15 +174,15 @@ public final class LeaderContext {
     }
 
     /** Goes on at once after a trim that stopped short: at one step per check, many waiting retries would delay retention by hours. */
-    private void trim(Retention retention, Predicate<String> subscribes) {
-        if (leader().decideTrim(retention, nowMs()) instanceof Decision.Await<Trimmed> trim) {
+    private void trim(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        if (leader().decideTrim(retention, subscribers, nowMs()) instanceof Decision.Await<Trimmed> trim) {
             trim.entry().whenSettled(outcome -> {
                 if (outcome == Outcome.APPLIED) {
                     Map<String, Long> lost = new HashMap<>(trim.answer().skipped());
                     lost.keySet().removeIf(subscribes.negate());
                     services.counters().skipped().add(lost);
                     if (trim.answer().stoppedShort()) {
-                        whileLeading.accept(context -> context.trim(retention, subscribes));
+                        whileLeading.accept(context -> context.trim(retention, subscribes, subscribers));
                     }
                 }
             });

@@ -10,9 +10,11 @@ import io.raftmq.store.RaftGroup;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StateBatch;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -236,14 +238,14 @@ final class PartitionReplica {
     }
 
     /** Lets go of what retention does not keep: decided by the leader, carried out by every replica for itself. */
-    void applyRetention(Retention retention, Predicate<String> subscribes) {
+    void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
         if (ended || group == null) {
             return;
         }
         if (leading != null) {
             leading.approach(
                     services.votersTimeMs().applyAsLong(group.membership().voters(), leading.nowMs()));
-            leading.applyRetention(retention, subscribes);
+            leading.applyRetention(retention, subscribes, subscribers);
         }
         cutLog(group);
     }

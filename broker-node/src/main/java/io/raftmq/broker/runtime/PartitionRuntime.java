@@ -18,10 +18,12 @@ import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,8 +216,9 @@ public final class PartitionRuntime implements GroupListener {
     }
 
     /** Lets go of what retention does not keep: decided by the leader, carried out by every replica for itself. */
-    public void applyRetention(Retention retention, Predicate<String> subscribes) {
-        mailbox.submit(() -> replica.applyRetention(retention, subscribes));
+    public void applyRetention(
+            Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        mailbox.submit(() -> replica.applyRetention(retention, subscribes, subscribers));
     }
 
     /** Completes on the replica's loop. */

@@ -50,6 +50,7 @@ final class NodeReporter {
         NodeReport.Builder report = NodeReport.newBuilder();
         addPartitions(report, image);
         addDisk(report);
+        report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())
                 .setVersion(Build.CURRENT.version())
@@ -99,7 +100,7 @@ final class NodeReporter {
         report.setDiskUsedPercent(node.disk().usedPercent())
                 .setDiskFull(node.disk().refusesSends())
                 .setDisk(node.pressure().state().toBuilder()
-                        .addAllEarlyDeletions(node.counters().earlyDeletions().newestFirst()))
+                        .addAllEarlyDeletions(node.counters().earlyDeletions().outsideLedgers()))
                 .setDiskTotalBytes(directory.getTotalSpace())
                 .setDiskFreeBytes(directory.getUsableSpace())
                 .setDiskStalledMs(node.store().diskStalledMillis())

@@ -2,6 +2,7 @@ package io.raftmq.broker.stats;
 
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.query.GroupBacklog;
+import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.PartitionStatus;
@@ -137,6 +138,8 @@ final class PartitionReader {
                     .setFifoWaiting(backlog.lanes().parked())
                     .setBlockedMessageGroups(backlog.lanes().blocked())
                     .setDeadLetters(backlog.deadLetters());
+            GroupLedgers.SpaceLoss loss = machine.ledgers().deletedForSpace(name);
+            standing.setDeletedForSpace(loss.messages()).setDeletedForSpaceMs(loss.lastMs());
             if (backlog.lag() > 0 && backlog.oldestUnacked() >= 0) {
                 standing.setOldestUnackedMs(storeTime(machine, backlog.oldestUnacked()))
                         .setOldestReadyMs(storeTime(machine, backlog.offset()));

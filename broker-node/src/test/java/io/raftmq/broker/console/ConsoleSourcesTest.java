@@ -6,6 +6,7 @@ import io.raftmq.broker.console.view.Cell;
 import io.raftmq.broker.console.view.Texts;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupTrace;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -47,6 +48,8 @@ class ConsoleSourcesTest {
                         MessageTrace.DecidedBy.values(),
                         GroupTrace.Place.values(),
                         GroupTrace.Kind.values(),
+                        GroupLedger.Part.values(),
+                        GroupLedger.Note.values(),
                         DeadLetter.Reason.values())
                 .flatMap(Stream::of)
                 .forEach(value -> used.add(Cell.constant(value).text()));

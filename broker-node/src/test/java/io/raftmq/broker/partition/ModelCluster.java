@@ -193,6 +193,7 @@ final class ModelCluster {
         propose();
         commitAll();
         catchUp(replicas.get(1 - leading), committed);
+        LedgerChecks.assertBalanced(machine());
         compare();
     }
 

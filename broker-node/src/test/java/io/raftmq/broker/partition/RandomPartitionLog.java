@@ -376,7 +376,7 @@ final class RandomPartitionLog {
         p.leader.decideOverdue(p.now);
         p.leader.decideExpired(p.now);
         switch (random.nextInt(8)) {
-            case 0 -> p.leader.decideTrim(new Retention(random.nextInt(120_000), -1, 0), p.now);
+            case 0 -> p.leader.decideTrim(new Retention(random.nextInt(120_000), -1, p.index % 2), p.now);
             case 1 -> carry();
             case 2 -> p.leader.decideForgetProducers(p.now);
             case 3 -> p.leader.decideForgetMembers(p.now);
@@ -425,6 +425,9 @@ final class RandomPartitionLog {
 
     private void append(ByteBuffer payload) {
         p.commit(payload, p.term);
+        if (p.index % 8 == 0) {
+            LedgerChecks.assertBalanced(p.machine);
+        }
         entries.add(new Entry(p.index, p.term, payload));
     }
 

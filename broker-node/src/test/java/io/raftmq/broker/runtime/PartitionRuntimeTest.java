@@ -32,6 +32,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -306,7 +307,7 @@ class PartitionRuntimeTest {
         runtime.onLeaderStart(1);
         storeTime();
         storeTime();
-        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true, Map::of);
         await(() -> group.open().size() == 1);
         assertThat(group.trimmedTo()).as("before it is committed").isZero();
         group.state().slow = late;
@@ -330,10 +331,10 @@ class PartitionRuntimeTest {
         });
         assertThat(bodies()).isEqualTo(needed + 1);
         storeTime();
-        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true, Map::of);
         await(() -> group.open().size() == 1);
         group.commitAll();
-        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true, Map::of);
         await(() -> {
             group.commitAll();
             return bodies() == needed;
@@ -353,7 +354,7 @@ class PartitionRuntimeTest {
         runtime.onLeaderStop();
         votersTimeMs += 3_600_000;
         runtime.onLeaderStart(2);
-        runtime.applyRetention(new Retention(-1, 0, 0), name -> true);
+        runtime.applyRetention(new Retention(-1, 0, 0), name -> true, Map::of);
         await(() -> {
             group.commitAll();
             return !hasPackedClaims();

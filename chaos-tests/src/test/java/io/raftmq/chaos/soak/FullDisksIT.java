@@ -156,7 +156,12 @@ class FullDisksIT {
                 .hasToString("no anomalies"));
         for (String topic : STOPPED.keySet()) {
             Set<Integer> received = receiveBacklog(topic);
-            int lost = topic.equals("plain") ? reportedLoss(topic) : 0;
+            int lost = topic.equals("plain") ? BACKLOG - received.size() : 0;
+            // The partition's leader reports the loss, and leaderships are returning.
+            Deadline.await(
+                    PATIENCE,
+                    () -> reportedLoss(topic) == lost,
+                    () -> "a loss of " + lost + " is reported: " + deletions());
             assertThat(received)
                     .as("group %s; %s", topic, deletions())
                     .containsExactlyElementsOf(

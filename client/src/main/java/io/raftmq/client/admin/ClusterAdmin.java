@@ -11,6 +11,7 @@ import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.MessageId;
@@ -79,6 +80,7 @@ public final class ClusterAdmin implements Admin {
     private final LongFunction<AuditCalls> audits;
     private final UserCalls users;
     private final UsageCalls usage;
+    private final LedgerCalls ledgers;
     private final BackupCalls backups;
 
     /** @param patience for one call with all its retries */
@@ -101,6 +103,7 @@ public final class ClusterAdmin implements Admin {
         this.audits = topicUid -> new AuditCalls(leaders, patience, topicUid);
         this.users = new UserCalls(metadata);
         this.usage = new UsageCalls(metadata, leaders, patience);
+        this.ledgers = new LedgerCalls(metadata, groups, leaders, patience);
         this.backups = new BackupCalls(cluster, leaders, surveys, patience);
     }
 
@@ -274,6 +277,11 @@ public final class ClusterAdmin implements Admin {
     @Override
     public PartitionUsage.Report usage(List<String> names) {
         return usage.usage(names);
+    }
+
+    @Override
+    public GroupLedger groupLedger(String group, List<String> names, Duration wait) {
+        return ledgers.ledger(group, names, wait);
     }
 
     @Override

@@ -81,6 +81,10 @@ public final class CliModels {
         return GroupCommand.described(admin, group, topic, filter -> {}).json();
     }
 
+    public static Object groupLedger(Admin admin, String group, @Nullable String topic) {
+        return new LedgerText(GroupCommand.readLedger(admin, group, topic), false).json();
+    }
+
     /** Also deletes a group that only commits offsets. */
     public static void deleteGroup(Admin admin, String group) {
         GroupCommand.deleteWithOffsets(admin, group);

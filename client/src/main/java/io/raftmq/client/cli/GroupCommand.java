@@ -4,6 +4,7 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Mode;
+import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.RaftMqClient;
@@ -11,6 +12,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  raftmq group describe billing",
+            "  raftmq group ledger billing",
             "  raftmq group alter billing --max-attempts 5 --retry 1s*2..10m",
             "  raftmq group reset-offset billing --topic orders --to earliest --dry-run",
             "  raftmq group reset-offset billing --topic orders --partition 2 --to 1000",
@@ -42,6 +45,7 @@ import picocli.CommandLine.Parameters;
         })
 final class GroupCommand {
     private static final String DRY_RUN = "Show the old and new offsets, and change nothing";
+    private static final Duration LEDGER_WAIT = Duration.ofSeconds(5);
 
     private final RootCommand root;
 
@@ -83,6 +87,36 @@ final class GroupCommand {
                     String topic) {
         try (RaftMqClient client = root.connect()) {
             root.print(described(client.admin(), name, topic, root::warnOfFilter));
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            description = {
+                "Shows what became of every message of a group's topics.",
+                "Exits with 3 if a partition is unavailable, and with 1 if the parts do not add up."
+            })
+    int ledger(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Option(
+                            names = {"-t", "--topic"},
+                            paramLabel = "TOPIC",
+                            description = "Only this topic, subscribed or not")
+                    @Nullable
+                    String topic,
+            @Option(names = "--by-partition", description = "A column per partition instead of per topic")
+                    boolean byPartition) {
+        try (RaftMqClient client = root.connect()) {
+            GroupLedger ledger = readLedger(client.admin(), group, topic);
+            root.print(new LedgerText(ledger, byPartition));
+            if (!ledger.isBalanced()) {
+                root.warn("the ledger's parts do not add up");
+                return ExitCodes.FAILED;
+            } else if (!ledger.isComplete()) {
+                root.warn("the ledger is incomplete; unavailable partitions: "
+                        + ledger.unavailable().size());
+                return ExitCodes.UNREACHABLE;
+            }
         }
         return ExitCodes.OK;
     }
@@ -222,6 +256,10 @@ final class GroupCommand {
         }
         group.subscriptions().values().forEach(filters);
         return Descriptions.group(group, progress, refusals);
+    }
+
+    static GroupLedger readLedger(Admin admin, String group, @Nullable String topic) {
+        return admin.groupLedger(group, topic == null ? List.of() : List.of(topic), LEDGER_WAIT);
     }
 
     static void deleteWithOffsets(Admin admin, String group) {

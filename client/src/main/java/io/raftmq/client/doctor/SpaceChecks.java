@@ -42,12 +42,23 @@ public final class SpaceChecks {
         Map<List<String>, EarlyDeletion> sums = new HashMap<>();
         reports.flatMap(report -> report.getDisk().getEarlyDeletionsList().stream())
                 .forEach(row -> sums.merge(List.of(row.getTopic(), row.getGroup()), row, SpaceChecks::sum));
+        // A restart resets a topic's total, but not the counts of its groups, which are replicated.
+        for (EarlyDeletion row : List.copyOf(sums.values())) {
+            sums.merge(List.of(row.getTopic(), ""), row.toBuilder().clearGroup().build(), SpaceChecks::atLeast);
+        }
         return sums.values().stream()
                 .sorted(Comparator.comparingLong(EarlyDeletion::getUnconsumed)
                         .reversed()
                         .thenComparing(EarlyDeletion::getTopic)
                         .thenComparing(EarlyDeletion::getGroup))
                 .toList();
+    }
+
+    private static EarlyDeletion atLeast(EarlyDeletion total, EarlyDeletion group) {
+        long missing = Math.max(0, group.getUnconsumed() - total.getUnconsumed());
+        return sum(
+                total,
+                group.toBuilder().setMessages(missing).setUnconsumed(missing).build());
     }
 
     private static EarlyDeletion sum(EarlyDeletion a, EarlyDeletion b) {

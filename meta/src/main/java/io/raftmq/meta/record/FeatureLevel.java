@@ -52,6 +52,9 @@ public final class FeatureLevel {
     /** From here on a corrupt entry that no replica has can be given up. */
     public static final int LOST_ENTRIES = 4;
 
+    /** From here on partitions count what became of each group's messages. */
+    public static final int LEDGERS = 4;
+
     /** From here on node settings can be overridden, and partition moves queued. */
     public static final int LIVE_CHANGES = 3;
 

@@ -91,8 +91,10 @@ public final class GroupPages {
         Backlog backlog = group.backlog();
         Page page = warnUnless(group.complete(), new Page(Section.GROUPS, text(name)));
         Optional<GroupDescription> description = Optional.empty();
+        boolean described = false;
         try {
             description = request.admin().describeGroup(name);
+            described = true;
         } catch (RaftMqException e) {
             page.add(new Block.Notice(
                     Tone.WARN, label("group.undescribed"), text(HttpError.of(e).message())));
@@ -163,6 +165,9 @@ public final class GroupPages {
                         .and("nav.deadLetters", deadLetters(group)))
                 .add(Block.Charts.over(history.group(name), false))
                 .add(topics);
+        if (described) {
+            LedgerSection.addTo(page, request, cluster, group);
+        }
         Optional<GroupDescription> known = description;
         request.query()
                 .optional("topic")

@@ -18,6 +18,7 @@ public final class Table implements Block {
     public final String emptyKey;
     public final List<String> columns;
     public final List<Button> buttons = new ArrayList<>();
+    public final List<Cell> footnotes = new ArrayList<>();
     private final List<List<Cell>> rows = new ArrayList<>();
 
     /**

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -27,6 +28,7 @@ public final class ClassicDecider {
     private final Pipeline pipeline;
     private final PartitionState applied;
     private final GroupOpener opener;
+    private final OffsetReads reads;
 
     /** By group, in {@link Now#leadingMs}. */
     private final Map<String, Long> renewed = new HashMap<>();
@@ -37,7 +39,8 @@ public final class ClassicDecider {
      */
     public record Now(long groupMs, long leadingMs) {}
 
-    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener) {
+    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads) {
+        this.reads = reads;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
@@ -100,7 +103,12 @@ public final class ClassicDecider {
         // locks.
         return ignored
                 ? unchanged(name, queue, now)
-                : store(name, shown(name, queue, now).at(offset), version, now);
+                : store(
+                        name,
+                        shown(name, queue, now).at(offset),
+                        request.getAction() == ClassicAction.CLASSIC_OVERWRITE ? Committer.TOOL : Committer.CLASSIC,
+                        version,
+                        now);
     }
 
     private Decision<ClassicQueue> lock(String name, String client, ClassicQueue queue, long version, Now now) {
@@ -203,6 +211,10 @@ public final class ClassicDecider {
     }
 
     private Decision<ClassicQueue> store(String name, ClassicQueue wanted, long version, Now now) {
+        return store(name, wanted, Committer.CLASSIC, version, now);
+    }
+
+    private Decision<ClassicQueue> store(String name, ClassicQueue wanted, Committer by, long version, Now now) {
         if (wanted.equals(find(name))) {
             return unchanged(name, wanted, now);
         }
@@ -212,7 +224,8 @@ public final class ClassicDecider {
             return opener.tooManyGroups();
         }
         return new Decision.Await<>(
-                pipeline.append(new CommitOffset(group.number(), wanted.stored()), time), shown(name, wanted, now));
+                reads.commit(group, wanted.offset(), by, new CommitOffset(group.number(), wanted.stored()), time),
+                shown(name, wanted, now));
     }
 
     private ClassicQueue find(String name) {

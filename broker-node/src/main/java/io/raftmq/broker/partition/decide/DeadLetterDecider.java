@@ -5,14 +5,15 @@ import io.raftmq.broker.partition.format.DeadLetterRecord.Death;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Drop;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Resend;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
-import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.result.RetryCounts;
@@ -98,7 +99,10 @@ public final class DeadLetterDecider {
             track(arriving, group, offsets(deaths), entry);
         }
         if (!gone.isEmpty()) {
-            entry = pipeline.append(new Ack(group.number(), LeaseDecider.relative(gone, group.cursor())), time);
+            entry = pipeline.append(
+                    new LedgerRecord.Dismiss(
+                            group.number(), Disposition.LOST, LeaseDecider.relative(gone, group.cursor())),
+                    time);
         }
         return entry;
     }

@@ -147,7 +147,7 @@ final class FreshPlan {
                     return way;
                 }
                 if (!passes(cursor + before)) {
-                    way.add(1, Fate.PASSED);
+                    way.add(1, Fate.FILTERED);
                     continue;
                 }
                 QueueEntry batch = queue.floor(cursor + before);
@@ -203,7 +203,9 @@ final class FreshPlan {
                 return false;
             }
             if (known != null && !known.isWanted(offset)) {
-                way.add(1, Fate.PASSED);
+
+                int own = Delivery.priorityOf(traits.get((int) (offset - batch.baseOffset())));
+                way.add(1, overtook(own, offset) ? Fate.PASSED : Fate.FILTERED);
             } else if (known == null && traits.isNone() && !delivery.orderly()) {
                 lease(way, batch, cursor + before, (int) Math.min(messagesOfRoom, batch.count()), 0);
             } else {
@@ -221,8 +223,7 @@ final class FreshPlan {
         MessageTraits message = traits.get((int) (offset - batch.baseOffset()));
         long lane = delivery.lane(message);
         int own = Delivery.priorityOf(message);
-        boolean overtook = own > 0 && offset < covered[own];
-        if (priority == 0 ? overtook : own != priority) {
+        if (priority == 0 ? overtook(own, offset) : own != priority) {
             way.add(1, Fate.PASSED);
         } else if (delivery.isExpired(batch, message)) {
             expire(way, offset);
@@ -245,7 +246,7 @@ final class FreshPlan {
             known.remember(offset);
             setAside(way, lane);
         } else {
-            way.add(1, Fate.PASSED);
+            way.add(1, Fate.FILTERED);
         }
     }
 
@@ -266,13 +267,17 @@ final class FreshPlan {
         }
     }
 
+    private boolean overtook(int priority, long offset) {
+        return priority > 0 && offset < covered[priority];
+    }
+
     private void expire(SegmentList way, long offset) {
         expired++;
         if (keepExpired) {
             kept.add(new OffsetRange(offset, 1));
             add(way, 1, Fate.WAITING, 0);
         } else {
-            way.add(1, Fate.PASSED);
+            way.add(1, Fate.EXPIRED);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.FailureDecider.Failure;
+import io.raftmq.broker.partition.format.LedgerRecord;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility.Why;
@@ -9,6 +11,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LeaseScope;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.state.GroupQueue;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -62,7 +65,7 @@ final class LeaseDecider {
     }
 
     /** @param filtered whether the group has a filter */
-    Decision<List<Integer>> decideAck(AckRequest request, boolean filtered, long nowMs) {
+    Decision<List<Integer>> decideAck(AckRequest request, boolean filtered, Disposition as, long nowMs) {
         Decision.Refused<List<Integer>> refused =
                 Checks.first(pipeline.refused(), Checks.group(request.getGroup()), Checks.runs(request.getRunsList()));
         if (refused != null) {
@@ -83,7 +86,10 @@ final class LeaseDecider {
         if (done.isEmpty()) {
             return pipeline.afterAll(results);
         }
-        Ack record = new Ack(group.number(), relative(done, group.cursor()));
+        List<OffsetRange> ranges = relative(done, group.cursor());
+        PartitionRecord record = as == Disposition.ACKNOWLEDGED
+                ? new Ack(group.number(), ranges)
+                : new LedgerRecord.Dismiss(group.number(), as, ranges);
         return new Decision.Await<>(pipeline.append(record, pipeline.time(nowMs)), results);
     }
 

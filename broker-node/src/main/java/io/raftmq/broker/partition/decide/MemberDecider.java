@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.ModeRecord.ForgetMembers;
 import io.raftmq.broker.partition.format.ModeRecord.PutMember;
 import io.raftmq.broker.partition.format.ModeRecord.ResetMembers;
@@ -36,10 +37,12 @@ public final class MemberDecider {
     private final Pipeline pipeline;
     private final PartitionState applied;
     private final GroupOpener opener;
+    private final OffsetReads reads;
     /** When members with an offset last fetched from this leader. On a quiet topic their commits are an hour apart. */
     private final Map<Reader, Long> fetchedMs = new HashMap<>();
 
-    MemberDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener) {
+    MemberDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads) {
+        this.reads = reads;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
@@ -72,8 +75,11 @@ public final class MemberDecider {
             evictIfFull(open, time);
         }
         MemberOffset moved = new MemberOffset(offset, resets, time, request.getMetadata());
+        PutMember record = new PutMember(open.number(), request.getMember(), moved);
+        boolean first = pipeline.view().members.of(open.number()).isEmpty() && open.committed() == null;
         return new Decision.Await<>(
-                pipeline.append(new PutMember(open.number(), request.getMember(), moved), time), offset);
+                first ? reads.commit(open, offset, Committer.OWNER, record, time) : pipeline.append(record, time),
+                offset);
     }
 
     void fetched(String name, String member, long nowMs) {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.ModeRecord.Acquire;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.format.PartitionRecord.DeleteGroup;
@@ -25,6 +26,7 @@ final class OffsetDecider {
     private final PartitionState applied;
     private final QueueIndex queue;
     private final GroupOpener opener;
+    private final OffsetReads reads;
     private final MemberDecider members;
     private final DeadLetterDecider deadLetters;
 
@@ -34,7 +36,9 @@ final class OffsetDecider {
             QueueIndex queue,
             GroupOpener opener,
             MemberDecider members,
-            DeadLetterDecider deadLetters) {
+            DeadLetterDecider deadLetters,
+            OffsetReads reads) {
+        this.reads = reads;
         this.members = members;
         this.deadLetters = deadLetters;
         this.pipeline = pipeline;
@@ -134,6 +138,7 @@ final class OffsetDecider {
         }
         ConsumerGroup group = opener.find(name);
         long time = pipeline.time(nowMs);
+        reads.forget(name);
         return group == null || !deadLetters.clear(group, time)
                 ? pipeline.afterAll(false)
                 : new Decision.Await<>(pipeline.append(new DeleteGroup(group.number()), time), true);
@@ -173,7 +178,13 @@ final class OffsetDecider {
         if (group == null) {
             return opener.tooManyGroups();
         }
-        return new Decision.Await<>(pipeline.append(new CommitOffset(group.number(), wanted), time), wanted.offset());
+        CommitOffset record = new CommitOffset(group.number(), wanted);
+        if (wanted.resets() != committed(name).resets()) {
+            reads.forget(name);
+            return new Decision.Await<>(pipeline.append(record, time), wanted.offset());
+        }
+        Committer by = wanted.epoch() == 0 ? Committer.PULL : Committer.OWNER;
+        return new Decision.Await<>(reads.commit(group, wanted.offset(), by, record, time), wanted.offset());
     }
 
     private long target(ResetOffsetRequest request) {

@@ -1,10 +1,14 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.Unfinished;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import java.util.List;
@@ -63,6 +67,13 @@ final class OwnerDeadLetterDecider {
             ConsumerGroup group, CommittedOffset stored, AddDeadLetterRequest request, long nowMs) {
         long offset = request.getOffset();
         if (offset < stored.offset() || deadLetters.hasLetter(group, offset)) {
+            if (stored.resets() > 0
+                    && offset >= new Unfinished(pipeline.view(), group).position()
+                    && pipeline.keepsLedgers()) {
+                // The letter may be from before the reset, which took the message out of the ledger.
+                List<Tally> dead = List.of(Tally.all(Disposition.DEAD_LETTERED, offset, offset + 1));
+                pipeline.append(new LedgerRecord.Mark(group.number(), dead), pipeline.time(nowMs));
+            }
             return pipeline.afterAll(false);
         }
         if (offset < pipeline.view().head.logStart()) {

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.held.HeldAccess;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.AppliedTransactions;
 import io.raftmq.broker.partition.model.transaction.CheckWindow;
@@ -44,8 +45,10 @@ import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.StateReader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,7 @@ public final class PartitionLeader {
 
     private final Pipeline pipeline;
     private final GroupOpener opener;
+    private final OffsetReads reads;
     private final ProduceDecider produce;
     private final ReceiveDecider receive;
     private final LeaseDecider lease;
@@ -103,6 +107,7 @@ public final class PartitionLeader {
             IntSupplier featureLevel) {
         this.pipeline = pipeline;
         opener = new GroupOpener(pipeline);
+        reads = new OffsetReads(pipeline, applied.head.endOffset());
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
         transactions = applied.appliedTransactions();
         produce = new ProduceDecider(
@@ -115,12 +120,12 @@ public final class PartitionLeader {
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
         receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
-        members = new MemberDecider(pipeline, applied, opener);
-        classic = new ClassicDecider(pipeline, applied, opener);
+        members = new MemberDecider(pipeline, applied, opener, reads);
+        classic = new ClassicDecider(pipeline, applied, opener, reads);
         idleGroups = new IdleGroupDecider(pipeline, applied, opener);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
-        offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters);
-        trim = new TrimDecider(pipeline, applied, queue, new TrimKeeper(pipeline, places, counts));
+        offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters, reads);
+        trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
         claim = new ClaimDecider(pipeline, applied.claims, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
@@ -270,7 +275,7 @@ public final class PartitionLeader {
 
     /** Acks runs; answers one result a run, 0 or an ErrorCode's number. UNKNOWN_GROUP, INVALID_ARGUMENT, BUSY. */
     public Decision<List<Integer>> decideAck(AckRequest request, long nowMs) {
-        return lease.decideAck(request, false, nowMs);
+        return lease.decideAck(request, false, Disposition.ACKNOWLEDGED, nowMs);
     }
 
     /**
@@ -278,7 +283,22 @@ public final class PartitionLeader {
      * does not count beyond the cursor, since the cursor cannot go over what nobody looked at.
      */
     public Decision<List<Integer>> decideAckOfFiltered(AckRequest request, long nowMs) {
-        return lease.decideAck(request, true, nowMs);
+        return lease.decideAck(request, true, Disposition.ACKNOWLEDGED, nowMs);
+    }
+
+    /** As {@link #decideAck}, for leased messages that were lost with a corrupt entry. */
+    public Decision<List<Integer>> decideLost(AckRequest request, long nowMs) {
+        return lease.decideAck(request, false, Disposition.LOST, nowMs);
+    }
+
+    /** Whether the group has a ledger here once everything decided is applied. */
+    public boolean hasLedger(String group) {
+        return pipeline.view().head.keepsLedgers() && opener.find(group) != null;
+    }
+
+    /** Is told what groups that read by offset fetch. */
+    public OffsetReads reads() {
+        return reads;
     }
 
     /**
@@ -362,7 +382,12 @@ public final class PartitionLeader {
 
     /** Lets go of what retention does not keep. */
     public Decision<Trimmed> decideTrim(Retention retention, long nowMs) {
-        return trim.decide(retention, nowMs);
+        return decideTrim(retention, Map::of, nowMs);
+    }
+
+    /** As without {@code subscribers}: the topic's groups with their first versions, so that the loss of those that have not started here is counted. */
+    public Decision<Trimmed> decideTrim(Retention retention, Supplier<Map<String, Long>> subscribers, long nowMs) {
+        return trim.decide(retention, subscribers, nowMs);
     }
 
     /** Forgets idle producers, at most 1,000 a call; answers how many. To be called about once a minute. */

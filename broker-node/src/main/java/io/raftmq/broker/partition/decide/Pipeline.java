@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.decide;
 import io.raftmq.broker.partition.format.DedupeRecord.StoreKeyed;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.HeldRecord.Carry;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.SkipLeases;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
@@ -10,10 +11,12 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.state.Changes;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.PartitionState.At;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -185,19 +188,41 @@ public final class Pipeline {
     }
 
     ProposedEntry append(PartitionRecord record, long timeMs) {
-        ProposedEntry entry = entryFor(0, timeMs);
-        entry.builder().add(record);
-        apply(record, 0, entry);
-        return entry;
+        return appendTogether(List.of(record), timeMs);
     }
 
     /** Adds two records to one entry, so that neither comes without the other. */
     ProposedEntry append(PartitionRecord first, PartitionRecord second, long timeMs) {
+        return appendTogether(List.of(first, second), timeMs);
+    }
+
+    /** Adds a record after the marks that tell the group's ledger what it means, if ledgers are kept. */
+    ProposedEntry appendMarked(int group, List<Tally> marks, PartitionRecord record, long timeMs) {
+        return marks.isEmpty() || !keepsLedgers()
+                ? append(record, timeMs)
+                : append(new LedgerRecord.Mark(group, marks), record, timeMs);
+    }
+
+    /** Whether what is decided now is counted in the groups' ledgers. */
+    boolean keepsLedgers() {
+        return level() >= FeatureLevel.LEDGERS;
+    }
+
+    /** This node's metadata may be behind that of the leader that started the ledgers. */
+    private int level() {
+        return Math.max(featureLevel.getAsInt(), view.head.keepsLedgers() ? FeatureLevel.LEDGERS : 0);
+    }
+
+    private ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
         ProposedEntry entry = entryFor(0, timeMs);
-        entry.builder().add(first);
-        apply(first, 0, entry);
-        entry.builder().add(second);
-        apply(second, 0, entry);
+        if (!view.head.keepsLedgers() && keepsLedgers()) {
+            addAll(List.of(new LedgerRecord.StartLedgers()), entry);
+        }
+        addAll(
+                view.head.keepsLedgers()
+                        ? records
+                        : records.stream().map(PreLedgerRecords::of).toList(),
+                entry);
         return entry;
     }
 
@@ -370,7 +395,7 @@ public final class Pipeline {
         }
         ProposedEntry entry = open;
         if (entry == null) {
-            entry = new ProposedEntry(this, nextOrdinal, new EntryBuilder(nextOrdinal, timeMs, bytes, featureLevel));
+            entry = new ProposedEntry(this, nextOrdinal, new EntryBuilder(nextOrdinal, timeMs, bytes, this::level));
             open = entry;
             nextOrdinal++;
             view.head.entry(0, term, timeMs);

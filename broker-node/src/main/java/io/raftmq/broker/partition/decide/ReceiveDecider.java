@@ -1,14 +1,16 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.EntryFormat;
-import io.raftmq.broker.partition.format.PartitionRecord.Ack;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
+import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.result.Received;
@@ -96,7 +98,7 @@ final class ReceiveDecider {
                     0);
         }
         GroupQueue from = places.queueOf(request.getGroup());
-        if (from == null) {
+        if (from == null || readsDeletedGroup(request.getGroup())) {
             return pipeline.afterAll(Received.NOTHING); // no such dead letter queue here (yet)
         }
         if (group == null) {
@@ -110,6 +112,16 @@ final class ReceiveDecider {
             waitFor = pipeline.append(new RaiseSubscription(group.number(), request.getSubscriptionVersion()), time);
         }
         return lease(request, sifting, group, from, waitFor, time);
+    }
+
+    /** A cursor in the letters of a group whose deletion is not applied yet would skip those of the next group with its name. */
+    private boolean readsDeletedGroup(String reader) {
+        String owner = DeadLetterNames.queueOf(reader);
+        if (owner == null) {
+            return false;
+        }
+        ConsumerGroup latest = opener.find(owner);
+        return latest == null || applied.groups.find(latest.number(), applied.head.logStart()) == null;
     }
 
     /** Whether the group's start is committed, whoever's receive settled it. */
@@ -153,10 +165,17 @@ final class ReceiveDecider {
         }
         if (!due.unwanted().isEmpty()) {
             waitFor = pipeline.append(
-                    new Ack(group.number(), LeaseDecider.relative(due.unwanted(), group.cursor())), time);
+                    new LedgerRecord.Dismiss(
+                            group.number(),
+                            Disposition.FILTERED,
+                            LeaseDecider.relative(due.unwanted(), group.cursor())),
+                    time);
         }
         if (!due.gone().isEmpty()) {
-            pipeline.append(new Ack(group.number(), LeaseDecider.relative(due.gone(), group.cursor())), time);
+            pipeline.append(
+                    new LedgerRecord.Dismiss(
+                            group.number(), Disposition.SKIPPED, LeaseDecider.relative(due.gone(), group.cursor())),
+                    time);
         }
         passGap(group, from, time);
         FreshPlan fresh = new FreshPlan(
@@ -251,7 +270,7 @@ final class ReceiveDecider {
         long gap = from.next(group.cursor()) - group.cursor();
         if (gap > 0) {
             OffsetRange passed = new OffsetRange(0, (int) Math.min(gap, Integer.MAX_VALUE));
-            pipeline.append(new Ack(group.number(), List.of(passed)), time);
+            pipeline.append(new LedgerRecord.Dismiss(group.number(), Disposition.SKIPPED, List.of(passed)), time);
         }
     }
 

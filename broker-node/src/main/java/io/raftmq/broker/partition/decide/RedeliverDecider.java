@@ -2,9 +2,12 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.StoryRecord.Redeliver;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
@@ -133,6 +136,12 @@ final class RedeliverDecider {
                     FULL_RETRY_MS);
         }
         Redeliver record = new Redeliver(group.number(), id, offset, letter);
+        if (letter == null && pipeline.keepsLedgers() && stories.isAcked(group, offset)) {
+            pipeline.append(
+                    new LedgerRecord.Mark(
+                            group.number(), List.of(Tally.all(Disposition.ACKNOWLEDGED, offset, offset + 1))),
+                    time);
+        }
         Decision<Boolean> offered = offer(group, record, time);
         if (letter != null && offered instanceof Decision.Await<Boolean> await) {
             deadLetters.leave(group, List.of(letter), await.entry());

@@ -88,10 +88,10 @@ final class SkipDecider {
     private static void add(SegmentList way, MessageTraits message, boolean isAcked) {
         if (message.hasLane()) {
             way.add(1, Fate.PARKED, message.lane());
-        } else if (isAcked || message.priority() > 0) {
+        } else if (message.priority() > 0) {
             way.add(1, Fate.PASSED);
         } else {
-            way.add(1, Fate.WAITING);
+            way.add(1, isAcked ? Fate.ACKED : Fate.WAITING);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.LedgerRecord;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
@@ -8,6 +10,7 @@ import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +25,17 @@ final class TrimDecider {
     private final PartitionState applied;
     private final QueueIndex queue;
     private final TrimKeeper keeper;
+    private final GroupOpener opener;
 
-    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, TrimKeeper keeper) {
+    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, GroupOpener opener, TrimKeeper keeper) {
+        this.opener = opener;
         this.keeper = keeper;
         this.pipeline = pipeline;
         this.applied = applied;
         this.queue = queue;
     }
 
-    Decision<Trimmed> decide(Retention retention, long nowMs) {
+    Decision<Trimmed> decide(Retention retention, Supplier<Map<String, Long>> subscribers, long nowMs) {
         Decision.Refused<Trimmed> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -43,8 +48,20 @@ final class TrimDecider {
         }
         long possible = keeper.keep(queue, start, target, time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
-        return new Decision.Await<>(
-                pipeline.append(trimTo(possible), time), new Trimmed(possible, skipped, possible < target));
+        if (pipeline.keepsLedgers()) {
+            subscribers.get().forEach((group, version) -> openLedger(group, version, time));
+        }
+        Trim trim = trimTo(possible);
+        PartitionRecord record = retention.pressedBelow() > 0 ? new LedgerRecord.TrimForSpace(trim) : trim;
+        return new Decision.Await<>(pipeline.append(record, time), new Trimmed(possible, skipped, possible < target));
+    }
+
+    /** Opens a group without a position. Such groups must not take the places of those that consume. */
+    private void openLedger(String group, long version, long time) {
+        if (opener.find(group) == null
+                && pipeline.view().groups.size() < pipeline.limits().maxGroups() / 2) {
+            opener.findOrOpen(group, version, time);
+        }
     }
 
     private long target(Retention retention, long time) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * The bodies of lane records. A segment is a varint of {@code count * 8 + fate * 2 + (in a lane ? 1 : 0)}, then the lane's
- * 8 bytes if it is in one.
+ * 8 bytes if it is in one. A record that says why it passes messages has more fates, and {@code count * 16}.
  */
 final class LaneCodec {
     private static final int FATE_SHIFT = 1;
@@ -24,22 +24,29 @@ final class LaneCodec {
         to.varint(record.group());
         if (record instanceof Advance r) {
             to.varint(r.member()).u8(r.priority()).varint(r.invisibleMs()).varint(r.laneInvisibleMs());
-            r.segments().forEach(segment -> write(segment, to));
-            return RecordType.ADVANCE;
+            int type = r.segments().stream().anyMatch(segment -> segment.fate().disposition() != null)
+                    ? RecordType.ADVANCE_WITH_REASONS
+                    : RecordType.ADVANCE;
+            r.segments().forEach(segment -> write(segment, countShift(type), to));
+            return type;
         }
         RecordCodec.ranges(((Expire) record).ranges(), to);
         return RecordType.EXPIRE;
     }
 
-    private static void write(Segment segment, ByteSink to) {
+    private static int countShift(int type) {
+        return type == RecordType.ADVANCE ? COUNT_SHIFT : COUNT_SHIFT + 1;
+    }
+
+    private static void write(Segment segment, int countShift, ByteSink to) {
         int lane = segment.lane() == 0 ? 0 : 1;
-        to.varint(segment.count() << COUNT_SHIFT | (long) segment.fate().code() << FATE_SHIFT | lane);
+        to.varint(segment.count() << countShift | (long) segment.fate().code() << FATE_SHIFT | lane);
         if (lane == 1) {
             to.i64(segment.lane());
         }
     }
 
-    static Advance readAdvance(ByteSource from) {
+    static Advance readAdvance(int type, ByteSource from) {
         int group = RecordCodec.number(from);
         int member = RecordCodec.number(from);
         int priority = from.u8();
@@ -50,17 +57,21 @@ final class LaneCodec {
         int laneInvisibleMs = RecordCodec.number(from);
         List<Segment> segments = new ArrayList<>();
         while (from.left() > 0) {
-            segments.add(segment(from));
+            segments.add(segment(from, countShift(type)));
         }
         return new Advance(group, member, priority, invisibleMs, laneInvisibleMs, segments);
     }
 
-    private static Segment segment(ByteSource from) {
+    private static Segment segment(ByteSource from, int countShift) {
         long head = from.varint();
-        Fate fate = FATES[(int) (head >>> FATE_SHIFT) & 3];
+        int code = ((int) head & ((1 << countShift) - 1)) >>> FATE_SHIFT;
+        if (code >= FATES.length) {
+            throw new UnreadableEntryException("unknown fate " + code);
+        }
+        Fate fate = FATES[code];
         long lane = (head & 1) == 0 ? 0 : from.i64();
         try {
-            return new Segment(head >>> COUNT_SHIFT, fate, lane);
+            return new Segment(head >>> countShift, fate, lane);
         } catch (IllegalArgumentException e) {
             throw new UnreadableEntryException("invalid cursor advance: " + e.getMessage(), e);
         }

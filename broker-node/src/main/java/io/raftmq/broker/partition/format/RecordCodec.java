@@ -87,6 +87,9 @@ public final class RecordCodec {
         if (record instanceof RestoreRecord r) {
             return RestoreCodec.write(r, to);
         }
+        if (record instanceof LedgerRecord r) {
+            return LedgerCodec.write(r, to);
+        }
         if (record instanceof SpillRecord r) {
             return SpillCodec.write(r, to);
         }
@@ -170,7 +173,12 @@ public final class RecordCodec {
             case RecordType.REWIND_CLASSIC -> RestoreCodec.readRewind(from);
             case RecordType.SPILL -> SpillCodec.readSpill(from);
             case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
-            case RecordType.ADVANCE -> LaneCodec.readAdvance(from);
+            case RecordType.ADVANCE, RecordType.ADVANCE_WITH_REASONS -> LaneCodec.readAdvance(type, from);
+            case RecordType.START_LEDGERS -> new LedgerRecord.StartLedgers();
+            case RecordType.MARK -> new LedgerRecord.Mark(number(from), LedgerCodec.tallies(from));
+            case RecordType.DISMISS ->
+                new LedgerRecord.Dismiss(number(from), LedgerCodec.disposition(from), ranges(from));
+            case RecordType.TRIM_FOR_SPACE -> new LedgerRecord.TrimForSpace((Trim) readFields(RecordType.TRIM, from));
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);
             default ->
                 throw new UnreadableEntryException(

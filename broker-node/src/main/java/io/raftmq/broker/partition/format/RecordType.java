@@ -29,6 +29,11 @@ public final class RecordType {
     static final int OWN_HELD = 24;
     static final int ADVANCE = 40;
     static final int EXPIRE = 41;
+    static final int ADVANCE_WITH_REASONS = 42;
+    static final int DISMISS = 43;
+    static final int START_LEDGERS = 122;
+    static final int MARK = 123;
+    static final int TRIM_FOR_SPACE = 124;
     static final int ACQUIRE = 60;
     static final int PUT_MEMBER = 61;
     static final int RESET_MEMBERS = 62;
@@ -100,6 +105,7 @@ public final class RecordType {
                     NAME_MEMBER,
                     REDELIVER -> FeatureLevel.FIRST;
             case PACK_KEYS -> FeatureLevel.PACKED_KEYS;
+            case START_LEDGERS, MARK, DISMISS, TRIM_FOR_SPACE, ADVANCE_WITH_REASONS -> FeatureLevel.LEDGERS;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

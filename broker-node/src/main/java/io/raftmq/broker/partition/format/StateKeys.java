@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
  * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@link StoryLayout})
  * 48, 49                             the same as 40, with many hashes in a row ({@link io.raftmq.broker.partition.state.PackedKeys})
  * 50 to 55                           spilled retries ({@link SpillLayout})
+ * 58 group(4)                        a group's ledger ({@link LedgerLayout})
  * </pre>
  */
 public final class StateKeys {

@@ -52,7 +52,7 @@ public final class GroupStandings {
     /** Where the slowest member of a broadcast group stands; -1 if none has committed anything here. */
     public long slowestMember(String group) {
         ConsumerGroup found = find(group);
-        return found == null ? -1 : slowestMember(found);
+        return found == null ? -1 : state.members.slowest(found.number());
     }
 
     /** The name of that member; empty if there is none. */
@@ -65,13 +65,6 @@ public final class GroupStandings {
                                 member -> member.getValue().offset()))
                         .map(Map.Entry::getKey)
                         .orElse("");
-    }
-
-    private long slowestMember(ConsumerGroup group) {
-        return state.members.of(group.number()).values().stream()
-                .mapToLong(MemberOffset::offset)
-                .min()
-                .orElse(-1);
     }
 
     /** Where a shared group stands, or null if it never received here. */
@@ -90,7 +83,7 @@ public final class GroupStandings {
     public Map<String, Long> lags() {
         Map<String, Long> lags = new TreeMap<>();
         for (ConsumerGroup group : state.groups.all()) {
-            long next = next(group);
+            long next = state.positionOf(group);
             if (next >= 0) {
                 lags.put(group.name(), lag(group, next));
             }
@@ -104,7 +97,7 @@ public final class GroupStandings {
         if (group == null) {
             return null;
         }
-        long next = next(group);
+        long next = state.positionOf(group);
         OutstandingTable table = group.outstanding();
         LaneCounts lanes = group.lanes().counts();
         long waiting = table.messages() - table.leasedMessages() - lanes.parked();
@@ -151,21 +144,12 @@ public final class GroupStandings {
     public Map<String, Long> positions() {
         Map<String, Long> positions = new TreeMap<>();
         for (ConsumerGroup group : state.groups.all()) {
-            long next = DeadLetterNames.isReader(group.name()) ? -1 : next(group);
+            long next = DeadLetterNames.isReader(group.name()) ? -1 : state.positionOf(group);
             if (next >= 0) {
                 positions.put(group.name(), Math.max(next, state.head.logStart()));
             }
         }
         return positions;
-    }
-
-    /** The first offset that the group has not come to; -1 if it has not begun here. */
-    private long next(ConsumerGroup group) {
-        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
-            return group.cursor();
-        }
-        CommittedOffset committed = group.committed();
-        return committed != null ? committed.offset() : slowestMember(group);
     }
 
     /** The lanes of all groups here. */

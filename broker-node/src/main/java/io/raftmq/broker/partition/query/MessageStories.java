@@ -14,6 +14,7 @@ import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.story.Beginning;
 import io.raftmq.broker.partition.model.story.Event;
+import io.raftmq.broker.partition.model.story.EventKind;
 import io.raftmq.broker.partition.model.story.LastFailure;
 import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.model.story.TimerEnd;
@@ -175,6 +176,21 @@ public final class MessageStories {
     /** As without {@code traits}, where those are known. */
     public static boolean isReached(ConsumerGroup group, long offset, MessageTraits traits) {
         return offset < group.cursor(Delivery.priorityOf(traits));
+    }
+
+    /** Whether the message's last event is an ack since the group's last reset, counting resets that are not applied yet. */
+    public boolean isAcked(ConsumerGroup group, long offset) {
+        ConsumerGroup known = applied.groups.find(group.number(), applied.head.logStart());
+        // The main cursor may pass a message with a priority after its ack.
+        List<Event> events = StoryLayout.events(state, applied.head.events(), group.number(), offset).stream()
+                .filter(event -> event.kind() != EventKind.PASSED)
+                .toList();
+        Beginning beginning = StoryLayout.beginning(state, group.number());
+        if (known == null || known.leaseFloor() != group.leaseFloor() || events.isEmpty() || beginning == null) {
+            return false;
+        }
+        Event last = events.get(events.size() - 1);
+        return last.kind() == EventKind.ACKED && last.timeMs() > beginning.timeMs();
     }
 
     /** The traits of a message in the queue; none are known of others. */

@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.state.PartitionState.At;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,8 +86,10 @@ final class DeadLetters {
         changes.lettersCounted(group);
         // A group that reads by offset has no cursor and nothing outstanding. It has letters from feature level 3 on.
         if (group.cursor() != ConsumerGroup.NOT_STARTED) {
-            group.done(dead, at.timeMs(), changes);
+            state.ledgers.settle(group, Disposition.DEAD_LETTERED, group.done(dead, at.timeMs(), changes));
             release(group, dead, changes);
+        } else {
+            state.ledgers.markDead(group, dead);
         }
     }
 
@@ -108,6 +111,7 @@ final class DeadLetters {
         }
         for (Letter letter : record.letters()) {
             remove(group, letter, changes);
+            state.ledgers.reopen(group, letter.offset(), letter);
             story.offeredAgain(group, letter.offset(), at, changes);
             release(group, letter.offset(), letter.offset() + 1, changes);
             group.keep(new Kept(letter.offset(), 1, letter.at()), changes); // the letter's pin is its own now
@@ -137,7 +141,7 @@ final class DeadLetters {
                     .filter(letter -> letter.number() < reader.cursor())
                     .map(letter -> new OffsetRange(letter.number(), 1))
                     .toList();
-            reader.done(gone, at.timeMs(), changes);
+            state.ledgers.settle(reader, Disposition.SKIPPED, reader.done(gone, at.timeMs(), changes));
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.format.PartitionRecord.Fail;
@@ -10,6 +11,7 @@ import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.NewLease;
 import io.raftmq.broker.partition.model.group.OffsetRange;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.story.EventKind;
 import io.raftmq.broker.partition.state.PartitionState.At;
 import java.util.ArrayList;
@@ -62,19 +64,25 @@ final class LeaseReplay {
     }
 
     void expire(Expire record, At at, Changes changes) {
-        done(record.group(), record.ranges(), EventKind.EXPIRED, at, changes);
+        done(record.group(), record.ranges(), EventKind.EXPIRED, Disposition.EXPIRED, at, changes);
     }
 
     void ack(Ack record, At at, Changes changes) {
-        done(record.group(), record.ranges(), EventKind.ACKED, at, changes);
+        done(record.group(), record.ranges(), EventKind.ACKED, Disposition.ACKNOWLEDGED, at, changes);
     }
 
-    private void done(int number, List<OffsetRange> ranges, EventKind how, At at, Changes changes) {
+    void dismiss(LedgerRecord.Dismiss record, At at, Changes changes) {
+        EventKind how = record.disposition() == Disposition.FILTERED ? EventKind.PASSED : EventKind.ACKED;
+        done(record.group(), record.ranges(), how, record.disposition(), at, changes);
+    }
+
+    private void done(
+            int number, List<OffsetRange> ranges, EventKind how, Disposition disposition, At at, Changes changes) {
         ConsumerGroup group = find(number);
         if (group != null) {
             List<OffsetRange> done = absolute(ranges, group);
             story.done(group, how, done, at, changes);
-            group.done(done, at.timeMs(), changes);
+            state.ledgers.settle(group, disposition, group.done(done, at.timeMs(), changes));
             deadLetters.release(group, done, changes);
         }
     }

@@ -14,6 +14,7 @@ public final class PartitionHead {
     private static final int FORMAT = 1;
     private static final int PACKS_KEYS = 1;
     private static final int HAS_PAUSES = 2;
+    private static final int KEEPS_LEDGERS = 4;
 
     private long endOffset;
     private long logStart;
@@ -29,6 +30,7 @@ public final class PartitionHead {
     private long firstIndex;
     private long events;
     private boolean packsKeys;
+    private boolean keepsLedgers;
     private Pauses pauses = Pauses.NONE;
     private final HeldTotals held;
 
@@ -57,7 +59,8 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES) : 0;
+        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS) : 0;
+        keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
         packsKeys = (flags & PACKS_KEYS) != 0;
         if ((flags & HAS_PAUSES) != 0) {
             pauses = RestoreCodec.readPauses(from);
@@ -90,12 +93,12 @@ public final class PartitionHead {
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
+        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0);
         if (!pauses.periods().isEmpty()) {
-            return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | (packsKeys ? PACKS_KEYS : 0)))
-                    .toArray();
+            return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | flags)).toArray();
         }
         // Absent until set: below feature level 3 the bytes must equal those of older nodes.
-        return (packsKeys ? to.varint(PACKS_KEYS) : to).toArray();
+        return (flags != 0 ? to.varint(flags) : to).toArray();
     }
 
     PartitionHead copy() {
@@ -165,6 +168,15 @@ public final class PartitionHead {
     /** Whether the key index may have rows of {@link PackedKeys}. */
     public boolean packsKeys() {
         return packsKeys;
+    }
+
+    /** Whether replay keeps {@link Ledgers}. */
+    public boolean keepsLedgers() {
+        return keepsLedgers;
+    }
+
+    void keepLedgers() {
+        keepsLedgers = true;
     }
 
     public Pauses pauses() {

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.DedupeRecord.SkipKeyed;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
@@ -74,6 +75,7 @@ public final class PartitionState {
     private @Nullable DueWindow timers;
     public final Members memberNames;
     public final Redeliveries redeliveries;
+    public final Ledgers ledgers = new Ledgers();
     private final Storyteller story;
     final DeadLetters deadLetters;
     private final LeaseReplay leases;
@@ -174,7 +176,24 @@ public final class PartitionState {
         return LeaseId.of(term, head.leasesIn(term));
     }
 
+    /** The group's cursor, committed offset or slowest member's offset; -1 if it has not started here. */
+    public long positionOf(ConsumerGroup group) {
+        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
+            return group.cursor();
+        }
+        CommittedOffset committed = group.committed();
+        return committed != null ? committed.offset() : members.slowest(group.number());
+    }
+
     public void apply(PartitionRecord record, At at, Changes changes) {
+        if (changes != Changes.NONE && (head.keepsLedgers() || record instanceof LedgerRecord.StartLedgers)) {
+            new LedgerReplay(this).apply(record, at.timeMs(), () -> change(record, at, changes));
+        } else {
+            change(record, at, changes);
+        }
+    }
+
+    private void change(PartitionRecord record, At at, Changes changes) {
         if (record instanceof StoreBatch r) {
             store(r, at, changes);
         } else if (record instanceof Lease r) {
@@ -231,7 +250,13 @@ public final class PartitionState {
             claims.apply(r, changes);
         } else if (record instanceof DedupeRecord r) {
             new KeyedStore(this).apply(r, at, changes);
-        } else {
+        } else if (record instanceof LedgerRecord.StartLedgers) {
+            head.keepLedgers();
+        } else if (record instanceof LedgerRecord.Dismiss r) {
+            leases.dismiss(r, at, changes);
+        } else if (record instanceof LedgerRecord.TrimForSpace r) {
+            trim(r.trim(), changes);
+        } else if (!(record instanceof LedgerRecord.Mark)) {
             throw noReplayFor(record);
         }
     }
@@ -344,6 +369,7 @@ public final class PartitionState {
         spillRows.removeCounts(group.number());
         deadLetters.releaseAll(group, changes);
         groups.remove(group);
+        ledgers.remove(group);
         members.removeAll(group.number(), changes);
         changes.groupRemoved(group);
     }

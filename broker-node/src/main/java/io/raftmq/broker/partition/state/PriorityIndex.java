@@ -35,8 +35,8 @@ public final class PriorityIndex {
         }
     }
 
-    /** Messages joined the queue. */
-    void queued(QueueEntry entry, BatchTraits traits, StateWriter out) {
+    /** Messages joined the queue. The rows go through the overlay, since replay counts them. */
+    void queued(QueueEntry entry, BatchTraits traits, StateOverlay out) {
         int slot = 0;
         while (slot < entry.count()) {
             int first = slot;
@@ -92,6 +92,30 @@ public final class PriorityIndex {
                     return left[0] > 0;
                 });
         return found;
+    }
+
+    /** False may be due to rows that an uncommitted trim has deleted. */
+    static boolean isEmpty(StateOverlay state) {
+        return !state.floor(
+                StateKeys.priority(1, 0),
+                StateKeys.priority(ConsumerGroup.MAX_PRIORITY, Long.MAX_VALUE),
+                (key, value) -> false);
+    }
+
+    /** How many messages of a priority lie in [from, to), which must be retained. */
+    static long count(StateOverlay state, int priority, long from, long to) {
+        if (from >= to) {
+            return 0;
+        }
+        long[] sum = {0};
+        StateReader.Visitor add = (key, value) -> {
+            long first = StateKeys.firstOfPriority(key);
+            sum[0] += Math.max(0, Math.min(to, first + count(value)) - Math.max(from, first));
+            return true;
+        };
+        state.floor(StateKeys.priority(priority, 0), StateKeys.priority(priority, from), add);
+        state.scan(StateKeys.priority(priority, from + 1), StateKeys.priority(priority, to), add);
+        return sum[0];
     }
 
     private static int count(byte[] value) {

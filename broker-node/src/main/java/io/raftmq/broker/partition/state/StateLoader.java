@@ -46,7 +46,7 @@ public final class StateLoader {
         Redeliveries redeliveries = new Redeliveries();
         StoryLayout.load(from, members, redeliveries);
         StateOverlay overlay = new StateOverlay(from);
-        return new PartitionState(
+        PartitionState state = new PartitionState(
                 head == null ? new PartitionHead() : PartitionHead.decode(head),
                 producers(),
                 groups(overlay),
@@ -57,6 +57,8 @@ public final class StateLoader {
                 KeyedMessages.load(from),
                 members,
                 redeliveries);
+        state.ledgers.load(from);
+        return state;
     }
 
     private Producers producers() {

@@ -61,6 +61,7 @@ public final class StatePersister implements Changes {
     public void head(PartitionHead head) {
         buffered.flush();
         state.claims.flush(out);
+        state.ledgers.flush(out);
         out.put(StateKeys.head(), head.encode());
     }
 
@@ -69,7 +70,7 @@ public final class StatePersister implements Changes {
         out.put(StateKeys.queue(entry.baseOffset()), StateValues.queueEntry(entry));
         if (entry.hasTraits()) {
             out.put(StateKeys.traits(entry.baseOffset()), traits.encode());
-            queue.priorities().queued(entry, traits, out);
+            queue.priorities().queued(entry, traits, state.overlay);
         }
         queue.stored(entry, traits);
         KeyIndex.queued(entry, hashes, state, out);

@@ -46,6 +46,7 @@ final class StoryReplay {
         List<Run> waiting = group.outstanding().within(record.offset(), record.offset() + 1);
         story.offeredAgain(group, record.offset(), at, changes);
         if (waiting.isEmpty()) {
+            state.ledgers.reopen(group, record.offset(), null);
             group.offerAgain(record.offset(), at.timeMs(), changes);
         } else {
             group.offerNow(record.offset(), at.timeMs(), changes);

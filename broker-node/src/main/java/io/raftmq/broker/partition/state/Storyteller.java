@@ -45,7 +45,9 @@ final class Storyteller {
             int count = (int) Math.min(Integer.MAX_VALUE, segment.count());
             switch (segment.fate()) {
                 case LEASED -> leased(group, offset, count, record.member(), at, changes);
-                case PASSED -> {
+                case ACKED ->
+                    tell(group, Event.of(EventKind.ACKED, offset, count, at.timeMs(), Members.NOBODY, 0), changes);
+                case PASSED, FILTERED, EXPIRED -> {
                     if (record.priority() == 0) {
                         Event passed = Event.of(EventKind.PASSED, offset, count, at.timeMs(), Members.NOBODY, 0);
                         tell(group, passed, changes);

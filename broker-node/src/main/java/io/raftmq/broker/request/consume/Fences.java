@@ -22,6 +22,15 @@ final class Fences {
         return request.hasFence() ? request.getFence().getGroup() : null;
     }
 
+    /** The group whose committed offset the reader moves; empty for none, and for the members of broadcast groups. */
+    static String committingGroup(FetchRequest request) {
+        ReadFence fence = request.getFence();
+        if (!request.hasFence()) {
+            return request.getMetricsGroup();
+        }
+        return fence.getMember().isEmpty() && !fence.getClassic().getBroadcast() ? fence.getGroup() : "";
+    }
+
     /** Fails the call if the fetch has a fence that no longer holds. */
     static boolean refuse(Call call, FetchRequest request, LeaderContext leader) {
         ReadFence fence = request.getFence();

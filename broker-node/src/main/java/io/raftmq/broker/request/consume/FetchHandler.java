@@ -4,6 +4,8 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
@@ -157,6 +159,9 @@ final class FetchHandler implements ApiHandler {
             }
             List<QueueEntry> fresh = scan(machine, lookedTo);
             if (!last && request.getMaxWaitMs() > 0 && isTooLittle(fresh)) {
+                leader.leader()
+                        .reads()
+                        .fetched(Fences.committingGroup(request), request.getOffset(), request.getOffset(), List.of());
                 lookedTo = end;
                 return Attempt.WAITING;
             }
@@ -170,6 +175,7 @@ final class FetchHandler implements ApiHandler {
             batches = withoutLost(leader, batches, header);
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
+            noteRead(leader, header.getNextOffset(), cut.batches());
             flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
             leader.counted().delivered(group, cut.messages(), cut.bytes());
             if (group == null) {
@@ -178,6 +184,15 @@ final class FetchHandler implements ApiHandler {
             leader.answerWithBatches(
                     call, header.addAllBatches(BatchRefs.of(cut.batches())).build(), cut.batches());
             return Attempt.ANSWERED;
+        }
+
+        private void noteRead(LeaderContext leader, long lostEnd, List<QueueEntry> sent) {
+            long from = request.getOffset();
+            long to = sent.isEmpty()
+                    ? Math.max(from, lostEnd)
+                    : sent.get(sent.size() - 1).endOffset();
+            List<Tally> lost = lostEnd > from ? List.of(Tally.all(Disposition.LOST, from, lostEnd)) : List.of();
+            leader.leader().reads().fetched(Fences.committingGroup(request), from, to, lost);
         }
 
         /** Goes past lost batches at the front, and ends before any later one. */

@@ -4,6 +4,8 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.read.Sifted;
 import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.FlowControl;
@@ -32,6 +34,8 @@ final class FilteredFetch implements Poll {
     private static final int STRETCH = 256;
     /** Stretches in a row that are left out unread before other work of the loop has its turn. */
     private static final int UNREAD_IN_A_ROW = 8;
+
+    private static final int EXACT_RUNS = 64;
 
     private final Call call;
     private final PartitionRuntime partition;
@@ -200,12 +204,40 @@ final class FilteredFetch implements Poll {
         if (group != null) {
             leader.filtered().add(group, request.getOffset(), header.getNextOffset(), from -> countPassing(sent, from));
         }
+        leader.leader()
+                .reads()
+                .fetched(
+                        Fences.committingGroup(request),
+                        request.getOffset(),
+                        header.getNextOffset(),
+                        dropped(sent, header.getNextOffset()));
         flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
         leader.counted().delivered(group, cut.messages(), cut.bytes());
         if (group == null) {
             leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
         }
         leader.answerWithBatches(call, header.build(), sent);
+    }
+
+    /** The offsets up to {@code end} that did not pass: exactly for the first few runs, and as one count for the others. */
+    private List<Tally> dropped(List<QueueEntry> sent, long end) {
+        List<Tally> dropped = new ArrayList<>();
+        long next = request.getOffset();
+        for (int i = 0; i < sent.size(); i++) {
+            QueueEntry batch = sent.get(i);
+            BitSet passes = passing.get(i);
+            int slot = passes.nextSetBit(0);
+            while (slot >= 0 && slot < batch.count() && dropped.size() < EXACT_RUNS) {
+                if (next < batch.baseOffset() + slot) {
+                    dropped.add(Tally.all(Disposition.FILTERED, next, batch.baseOffset() + slot));
+                }
+                int after = Math.min(batch.count(), passes.nextClearBit(slot));
+                next = batch.baseOffset() + after;
+                slot = passes.nextSetBit(after);
+            }
+        }
+        dropped.add(new Tally(Disposition.FILTERED, next, end, end - next - countPassing(sent, next)));
+        return dropped;
     }
 
     private long countPassing(List<QueueEntry> sent, long from) {

@@ -227,7 +227,7 @@ final class ReceivePoll implements Poll {
                 .setGroup(request.getGroup())
                 .addAllRuns(runs(skipped))
                 .build();
-        partition.whileLeading(now -> now.leader().decideAck(ack, now.nowMs()));
+        partition.whileLeading(now -> now.leader().decideLost(ack, now.nowMs()));
         send(leader, received.only(batch -> !lost.contains(batch)));
     }
 

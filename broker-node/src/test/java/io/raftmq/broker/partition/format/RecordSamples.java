@@ -17,6 +17,8 @@ import io.raftmq.broker.partition.model.group.Segment;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Samples for the release fixtures: for each type in {@link RecordType}, a log entry with records of that type. */
 public final class RecordSamples {
@@ -62,6 +65,23 @@ public final class RecordSamples {
             new RestoreRecord.ResumeDeadlines(3_600_000, List.of(7L, 300L)),
             new RestoreRecord.RewindClassic(Map.of("billing", 300L)),
             new PartitionRecord.PackKeys(),
+            new LedgerRecord.StartLedgers(),
+            new LedgerRecord.Mark(
+                    3,
+                    Stream.of(Disposition.values())
+                            .map(each -> new Tally(each, 300, 1_000, 7))
+                            .toList()),
+            new LedgerRecord.Dismiss(3, Disposition.LOST, RANGES),
+            new LedgerRecord.TrimForSpace(new PartitionRecord.Trim(1_000, 5_000, 1L << 45)),
+            new LaneRecord.Advance(
+                    3,
+                    2,
+                    0,
+                    9_000,
+                    5_000,
+                    Stream.of(Segment.Fate.values())
+                            .map(fate -> Segment.of(9, fate))
+                            .toList()),
             new PartitionRecord.Fail(3, DeadReason.FAILED, "no stock", 5_000, RANGES),
             new PartitionRecord.Fail(3, DeadReason.TIMED_OUT, "", 0, RANGES),
             new HeldRecord.Release(HELD),

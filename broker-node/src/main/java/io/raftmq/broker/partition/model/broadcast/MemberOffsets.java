@@ -39,6 +39,14 @@ public final class MemberOffsets {
         return Collections.unmodifiableSortedMap(members(group));
     }
 
+    /** The lowest offset of any member; -1 if there is none. */
+    public long slowest(int group) {
+        return members(group).values().stream()
+                .mapToLong(MemberOffset::offset)
+                .min()
+                .orElse(-1);
+    }
+
     public @Nullable MemberOffset find(int group, String member) {
         return members(group).get(member);
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.model.group;
 
 import io.raftmq.broker.partition.model.deadletter.DeadLetterCounts;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -251,22 +252,29 @@ public final class ConsumerGroup {
      * that was lost with its leader: the cursor goes past it, and what it skips, plain messages all, is delivered next.
      *
      * @param nowMs from when those behind them in their lanes are on offer
+     * @return the messages that were not done before
      */
-    public void done(List<OffsetRange> ranges, long nowMs, GroupChanges changes) {
+    public List<OffsetRange> done(List<OffsetRange> ranges, long nowMs, GroupChanges changes) {
+        List<OffsetRange> finished = new ArrayList<>(ranges.size());
         OutstandingChange change = change(changes);
         for (OffsetRange range : ranges) {
-            long known = table.cut(range.first(), range.end(), change).stream()
-                    .mapToLong(Run::count)
-                    .sum();
+            long known = 0;
+            for (Run run : table.cut(range.first(), range.end(), change)) {
+                known += run.count();
+                finished.add(run.range());
+            }
             if (known < range.count() && range.end() > cursor()) {
                 if (range.first() > cursor()) {
                     change.offer(cursor(), (int) (range.first() - cursor()), 0);
                 }
+                long first = Math.max(range.first(), cursor());
+                finished.add(new OffsetRange(first, (int) (range.end() - first)));
                 cursors.set(0, range.end());
                 changes.headChanged(this);
             }
         }
         change.settle(nowMs);
+        return finished;
     }
 
     /** The leases over the ranges last until {@code deadlineMs}. */

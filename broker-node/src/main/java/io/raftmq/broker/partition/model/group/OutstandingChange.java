@@ -63,7 +63,7 @@ final class OutstandingChange implements OutstandingTable.Changes {
                 case LEASED -> leaseFirst(offset, count, lease, segment.lane());
                 case PARKED -> table.add(Run.parked(offset, count, 0, segment.lane()), this);
                 case WAITING -> offer(offset, count, 0);
-                case PASSED -> {}
+                case PASSED, FILTERED, EXPIRED, ACKED -> {}
             }
             offset += segment.count();
         }

@@ -1,0 +1,86 @@
+package io.raftmq.broker.partition.state;
+
+import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
+import io.raftmq.broker.partition.format.LedgerLayout;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.OffsetRange;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Ledger;
+import io.raftmq.broker.partition.model.ledger.Tally;
+import io.raftmq.store.StateReader;
+import io.raftmq.store.StateWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The ledgers of a partition's groups. There are none below feature level 4, and none in a leader's view, since nothing is decided by them. */
+public final class Ledgers {
+    private final Map<Integer, Ledger> byGroup = new HashMap<>();
+    private final Set<Integer> changed = new TreeSet<>();
+
+    void load(StateReader from) {
+        byGroup.putAll(LedgerLayout.load(from));
+    }
+
+    /** For reading only. */
+    public @Nullable Ledger of(ConsumerGroup group) {
+        return byGroup.get(group.number());
+    }
+
+    /** The group's ledger, created if need be. It is stored with the current entry. */
+    Ledger edit(ConsumerGroup group) {
+        changed.add(group.number());
+        return byGroup.computeIfAbsent(group.number(), absent -> new Ledger());
+    }
+
+    void remove(ConsumerGroup group) {
+        if (byGroup.remove(group.number()) != null) {
+            changed.add(group.number());
+        }
+    }
+
+    /** Counts messages that were unfinished until now. */
+    void settle(ConsumerGroup group, Disposition disposition, List<OffsetRange> ranges) {
+        if (of(group) != null) {
+            Ledger ledger = edit(group);
+            ranges.forEach(range -> ledger.settle(Tally.all(disposition, range.first(), range.end())));
+        }
+    }
+
+    /** Notes the dead letters of a group that has yet to commit past them. */
+    void markDead(ConsumerGroup group, List<OffsetRange> ranges) {
+        if (of(group) != null) {
+            ranges.forEach(range -> edit(group).mark(Tally.all(Disposition.DEAD_LETTERED, range.first(), range.end())));
+        }
+    }
+
+    /** To be called before a message is offered again, from its dead letter if it has one. */
+    void reopen(ConsumerGroup group, long offset, @Nullable Letter letter) {
+        if (of(group) == null || !group.outstanding().within(offset, offset + 1).isEmpty()) {
+            return;
+        }
+        Ledger ledger = edit(group);
+        if (letter == null) {
+            ledger.redeliver(offset);
+        } else {
+            ledger.resend(offset, letter.number(), group.deadLetters().next());
+        }
+        ledger.clearMarks();
+    }
+
+    /** Writes each changed ledger once, at the end of an entry. */
+    void flush(StateWriter out) {
+        for (int group : changed) {
+            Ledger ledger = byGroup.get(group);
+            if (ledger == null) {
+                LedgerLayout.remove(out, group);
+            } else {
+                LedgerLayout.put(out, group, ledger);
+            }
+        }
+        changed.clear();
+    }
+}
