@@ -55,6 +55,7 @@ import io.raftmq.broker.runtime.Partitions;
 import io.raftmq.broker.runtime.RuntimeServices;
 import io.raftmq.broker.stats.Stats;
 import io.raftmq.broker.stats.StatsSources;
+import io.raftmq.broker.takeover.TakeoverService;
 import io.raftmq.broker.traffic.TrafficSampler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.GatewayRequest;
@@ -401,6 +402,7 @@ final class NodeAssembly {
                 register -> NodeMove.guardJoins(register, config, storage.self(), storage.meta()::image)));
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
+        closing.add(new TakeoverService(services, partitions, storage.timer()));
         hosting.view().stats().start();
         if (rocketMq != null) {
             hosting.view()

@@ -186,7 +186,7 @@ class ClassicGroupsTest {
                 .isFalse();
         try (ClassicMember intruder = member(cluster.metaLeader(), "a", "native");
                 ClassicMember member = member(1, "b", "classic")) {
-            assertThat(intruder.pull(0).remark()).contains("belongs to native");
+            assertThat(intruder.pull(0).remark()).contains("is used by native");
             awaitMembers("classic", "b");
             assertThat(cluster.ask(
                                     ApiKey.SUBSCRIBE,

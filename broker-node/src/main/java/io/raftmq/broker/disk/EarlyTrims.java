@@ -6,6 +6,7 @@ import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.EarlyTrim;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Retentions;
 import io.raftmq.broker.runtime.Trimmable;
 import io.raftmq.client.wire.proto.TrimTarget;
 import io.raftmq.meta.model.MetadataImage;
@@ -114,10 +115,8 @@ final class EarlyTrims {
             Audience audience = audiences.get(runtime.id().topicUid());
             if (partition != null
                     && audience != null
-                    && image.topic(runtime.id().topicUid())
-                            .orElseThrow()
-                            .config()
-                            .mayDeleteConsumed()
+                    && Retentions.mayDeleteEarly(
+                            image.topic(runtime.id().topicUid()).orElseThrow())
                     && MajorityRule.CONSUMED.applies(partition, disks)) {
                 visitor.visit(runtime, partition, audience);
             }

@@ -5,9 +5,10 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.runtime.Retentions;
 import io.raftmq.broker.runtime.Subscribers;
 import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.LeaderBalance;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
@@ -118,22 +119,17 @@ final class LeaderDuties {
 
     /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */
     void applyRetention(MetadataImage image, Predicate<GroupId> whose) {
+        Retentions retentions = new Retentions(image);
 
         for (PartitionRuntime runtime : partitions.all()) {
             if (!whose.test(runtime.id())) {
                 continue;
             }
-            TopicConfig config = image.topic(runtime.id().topicUid())
-                    .map(topic -> topic.config())
-                    .orElse(null);
+            Topic topic = image.topic(runtime.id().topicUid()).orElse(null);
             RaftGroup group = runtime.group();
-            if (config != null && group != null) {
-                String topic =
-                        image.topic(runtime.id().topicUid()).orElseThrow().name();
+            if (topic != null && group != null) {
                 runtime.applyRetention(
-                        new Retention(config.retentionMs(), config.retentionBytes(), 0),
-                        Subscribers.of(image, runtime.id().topicUid()),
-                        () -> Audience.firstVersions(image.groups().values(), topic));
+                        retentions.of(topic), Subscribers.of(image, runtime.id().topicUid()), () -> Audience.firstVersions(image.groups().values(), topic.name()));
             }
         }
     }

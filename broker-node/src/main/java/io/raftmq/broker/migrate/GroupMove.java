@@ -137,8 +137,8 @@ final class GroupMove {
             classic = pulled || !(popped || settings.fifo() || (here != null && !here.classic()));
         }
         if (here != null && (here.classic() != classic || (!classic && here.mode() != GroupDescription.Mode.SHARED))) {
-            throw new MigrationException("it exists here, but not for " + name(classic)
-                    + " clients. Check --clients, or first run: raftmq group delete " + group);
+            throw new MigrationException("it exists here, but not for " + name(classic) + " clients. Try --clients "
+                    + name(!classic) + "; consumers of either kind can continue it afterwards");
         }
         return classic;
     }

@@ -89,6 +89,7 @@ final class ApiRules {
                 ApiKey.DELETE_GROUP,
                 ApiKey.COPY_GROUP,
                 ApiKey.COPY_PROGRESS,
+                ApiKey.ADOPT,
                 ApiKey.MOVE_PARTITION,
                 ApiKey.DESCRIBE_CONFIG,
                 ApiKey.ALTER_CONFIG,

@@ -42,7 +42,11 @@ public final class Subscribers {
         }
         String owner = DeadLetterNames.queueOf(name);
         if (owner == null) {
-            return subscribed.contains(topic);
+            return subscribed.contains(topic)
+                    || (topic.equals(SystemTopic.RETRY.of(name))
+                            && image.group(name)
+                                    .filter(ConsumerGroup::takenOver)
+                                    .isPresent());
         }
         return subscribed.contains(SystemTopic.DLQ.of(owner, topic))
                 || (subscribed.contains(SystemTopic.DLQ.of(owner)) && subscribes(image, owner, topic));

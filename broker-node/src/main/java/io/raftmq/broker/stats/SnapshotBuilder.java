@@ -93,7 +93,8 @@ final class SnapshotBuilder {
                         group.subscriptions().keySet().stream().noneMatch(topic -> SystemTopic.DLQ.matches(topic)))
                 .isPresent();
         topics.sort(Comparator.comparing(SubscriptionStats::topic));
-        Backlog dead = Backlog.ofDeadLetters(deadLetters == null ? 0 : deadLetters.messages());
+        boolean mirrored = registration.filter(ConsumerGroup::takenOver).isPresent();
+        Backlog dead = Backlog.ofDeadLetters(deadLetters == null || mirrored ? 0 : deadLetters.messages());
         return new GroupStats(
                 name,
                 registration,

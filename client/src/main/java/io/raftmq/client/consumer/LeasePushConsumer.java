@@ -71,6 +71,7 @@ public final class LeasePushConsumer implements PushConsumer {
         }
         Blocking.await(topics.require(options.group()));
         membership.onResume(() -> intakes.values().forEach(PartitionIntake::receiveMore));
+        membership.allowStandby();
         Blocking.await(membership.join());
         started = true;
         listeners.started();
@@ -109,6 +110,9 @@ public final class LeasePushConsumer implements PushConsumer {
     }
 
     private void takeIn() {
+        if (membership.isStandingBy()) {
+            return;
+        }
         dropDeleted();
         prefetch.partitions(topics.names().stream()
                 .map(topic -> routes.cached(ConsumedTopic.of(topic).topic()))

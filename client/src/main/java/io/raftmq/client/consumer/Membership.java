@@ -53,6 +53,8 @@ final class Membership {
     private volatile boolean left;
     private volatile @Nullable RequestException ended;
     private long endedAtVersion;
+    private volatile boolean mayStandBy;
+    private volatile boolean standingBy;
     private boolean beating;
     /** Rises with each pause, so that a beat of before is recognised. */
     private int stays;
@@ -105,7 +107,29 @@ final class Membership {
 
     /** Registers, and from then on stays registered. */
     CompletableFuture<Void> join() {
-        return subscribe(patience).thenAccept(this::beginToBeat);
+        return subscribe(patience)
+                .thenAccept(answer -> beginToBeat(answer.getSessionMs() / 3))
+                .exceptionally(thrown -> {
+                    RequestException failure = RequestException.of(thrown);
+                    if (!isStandby(failure)) {
+                        throw failure;
+                    }
+                    beginToBeat(failure.retryAfterMs());
+                    return null;
+                });
+    }
+
+    /** Lets {@link #join} succeed while the group has live classic members. This member takes over when they have gone. */
+    void allowStandby() {
+        mayStandBy = true;
+    }
+
+    boolean isStandingBy() {
+        return standingBy;
+    }
+
+    private boolean isStandby(RequestException failure) {
+        return mayStandBy && failure.code() == FailureCode.WRONG_GROUP_MODE && failure.retryAfterMs() > 0;
     }
 
     private CompletableFuture<SubscribeResponse> subscribe(Duration atMost) {
@@ -118,8 +142,10 @@ final class Membership {
             }
             asked = true;
             released = List.copyOf(releasing);
-            SubscribeRequest request =
-                    subscription.toBuilder().addAllReleased(released).build();
+            SubscribeRequest request = subscription.toBuilder()
+                    .setStandby(standingBy)
+                    .addAllReleased(released)
+                    .build();
             call = cluster.call(ApiKey.SUBSCRIBE, request, SubscribeResponse.parser(), atMost);
             registrations = CompletableFuture.allOf(registrations, call).exceptionally(thrown -> null);
         }
@@ -145,12 +171,17 @@ final class Membership {
                 ended = null;
                 threads.after(Duration.ZERO, onResume);
             }
+            standingBy = false;
             told = onAnswer;
         }
         told.accept(answer);
     }
 
     private void refused(RequestException failure) {
+        if (isStandby(failure) && !standingBy) {
+            standingBy = true;
+            LOG.warn("group {}: member {} is waiting, and receives nothing: {}", group(), member(), failure.summary());
+        }
         Runnable told;
         synchronized (this) {
             if (failure.code() != FailureCode.STALE_SUBSCRIPTION || ended != null) {
@@ -174,10 +205,10 @@ final class Membership {
         }
     }
 
-    private synchronized void beginToBeat(SubscribeResponse answer) {
+    private synchronized void beginToBeat(int afterMs) {
         if (!beating) {
             beating = true;
-            scheduleBeat(Math.max(LEAST_BEAT_MS, answer.getSessionMs() / 3), stays);
+            scheduleBeat(Math.max(LEAST_BEAT_MS, afterMs), stays);
         }
     }
 
@@ -203,7 +234,9 @@ final class Membership {
         }
         Completion.then(
                 asked, answer -> scheduleBeat(Math.max(LEAST_BEAT_MS, answer.getSessionMs() / 3), stay), failure -> {
-                    if (failure.code() != FailureCode.CLOSED && ended != null && !isOver(stay)) {
+                    if (isStandby(failure)) {
+                        threads.after(Duration.ofMillis(failure.retryAfterMs()), () -> beat(everyMs, stay));
+} else                     if (failure.code() != FailureCode.CLOSED && ended != null && !isOver(stay)) {
                         scheduleBeat(everyMs, stay);
                     } else if (failure.code() != FailureCode.CLOSED && !isOver(stay)) {
                         LOG.warn(

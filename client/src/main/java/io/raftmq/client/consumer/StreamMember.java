@@ -78,6 +78,11 @@ final class StreamMember {
         return membership.member();
     }
 
+    /** See {@link Membership#allowStandby}. */
+    void allowStandby() {
+        membership.allowStandby();
+    }
+
     /** Joins, or joins again after a pause. */
     void join() {
         if (joined && !paused) {

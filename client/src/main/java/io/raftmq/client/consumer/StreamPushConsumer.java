@@ -100,6 +100,7 @@ public final class StreamPushConsumer implements PushConsumer {
         if (started || closed) {
             throw new IllegalStateException("a push consumer can be started only once");
         }
+        member.allowStandby();
         member.join();
         driver.start();
         started = true;

@@ -87,6 +87,7 @@ public enum ApiKey {
     FORWARD(104),
     GATEWAY(105),
     DISK_STATUS(200),
+    ADOPT(240),
     RECOVER(106);
 
     private static final ApiKey[] BY_ID = new ApiKey[256];
@@ -153,6 +154,7 @@ public enum ApiKey {
             RESEND_DEAD_LETTERS,
             DELETE_DEAD_LETTERS,
             ADD_DEAD_LETTER,
+            ADOPT,
             ACQUIRE,
             COPY_PROGRESS,
             BACKUP_PARTITION,

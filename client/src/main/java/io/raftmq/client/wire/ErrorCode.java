@@ -114,7 +114,7 @@ public enum ErrorCode {
      * {@code raftmq cluster alter --feature-level}.
      */
     FEATURE_LEVEL(32, Retry.NEVER),
-    /** The consumer group uses a different consumption mode. Use a consumer of that mode, or another group. */
+    /** The consumer group has another mode or protocol. Stop its members to change that, or use a consumer of its kind. */
     WRONG_GROUP_MODE(33, Retry.NEVER),
     /** The node accepts only TLS connections. Enable TLS in the client. */
     TLS_REQUIRED(34, Retry.NEVER),

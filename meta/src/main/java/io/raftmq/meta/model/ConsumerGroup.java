@@ -12,7 +12,7 @@ import java.util.function.Function;
  * metadata group's leader.
  *
  * @param name its name
- * @param mode how it consumes; fixed for a native group's life
+ * @param mode how it consumes
  * @param firstVersion the version it was made with, above every version of a deleted group of the same name
  * @param version the subscriptions' version, rising with each change
  * @param revision the application's own number of the subscriptions; 0 = none
@@ -21,6 +21,7 @@ import java.util.function.Function;
  * @param copyOf identifies the clone or fork that created the group, until its first member joins; else empty
  * @param classic whether its members are RocketMQ clients, which divide the partitions among themselves
  * @param storedSets see {@link #sets()}
+ * @param takenOver whether it has had both classic and other consumers, and so may have retries and dead letters of both kinds
  */
 public record ConsumerGroup(
         String name,
@@ -32,7 +33,7 @@ public record ConsumerGroup(
         SortedMap<String, TopicSeen> seen,
         String copyOf,
         boolean classic,
-        SubscriptionSets storedSets) {
+        SubscriptionSets storedSets, boolean takenOver) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
@@ -51,7 +52,7 @@ public record ConsumerGroup(
             SortedMap<String, TopicSeen> seen,
             String copyOf,
             boolean classic) {
-        this(name, mode, firstVersion, version, revision, subscriptions, seen, copyOf, classic, SubscriptionSets.NONE);
+        this(name, mode, firstVersion, version, revision, subscriptions, seen, copyOf, classic, SubscriptionSets.NONE, false);
     }
 
     /** A group that is not an unused copy. */
@@ -101,7 +102,7 @@ public record ConsumerGroup(
                 seen(newSubscriptions, now),
                 copyOf,
                 classic,
-                implied ? SubscriptionSets.NONE : sets);
+                implied ? SubscriptionSets.NONE : sets, takenOver);
     }
 
     /** About what the subscriptions take in memory, in characters. */
@@ -140,7 +141,7 @@ public record ConsumerGroup(
                         seen(subscriptions, now),
                         copyOf,
                         classic,
-                        storedSets);
+                        storedSets, takenOver);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -169,7 +170,7 @@ public record ConsumerGroup(
                 seen(newSubscriptions, now),
                 copyOf,
                 classic,
-                storedSets);
+                storedSets, takenOver);
     }
 
     /** The group once a member has joined it. */
@@ -177,12 +178,12 @@ public record ConsumerGroup(
         return copyOf.isEmpty()
                 ? this
                 : new ConsumerGroup(
-                        name, mode, firstVersion, version, revision, subscriptions, seen, "", classic, storedSets);
+                        name, mode, firstVersion, version, revision, subscriptions, seen, "", classic, storedSets, takenOver);
     }
 
     /** The same as a classic group in that mode. */
     public ConsumerGroup asClassic(GroupMode newMode) {
         return new ConsumerGroup(
-                name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true, storedSets);
+                name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true, storedSets, takenOver);
     }
 }

@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.WhenExhausted;
  * @param consumeTimeoutMs the lease of a receive that names none, 1 s to 12 h; default 15 min
  * @param deadLetterRetentionMs how long a dead letter is kept; -1 = for ever; default 3 days
  * @param expiredTo where messages go whose time to live is over; default nowhere
+ * @param fifo whether RocketMQ's tools declared it FIFO. Message groups are delivered in order either way
  */
 public record GroupSettings(
         RetryPolicy retry,
@@ -19,7 +20,8 @@ public record GroupSettings(
         WhenExhausted whenExhausted,
         long consumeTimeoutMs,
         long deadLetterRetentionMs,
-        ExpiredTo expiredTo) {
+        ExpiredTo expiredTo,
+        boolean fifo) {
     public static final int MOST_ATTEMPTS = 10_000;
     public static final long FOR_EVER = -1;
 
@@ -31,6 +33,16 @@ public record GroupSettings(
             15L * 60 * 1000,
             3L * 24 * 60 * 60 * 1000,
             ExpiredTo.EXPIRED_NOWHERE);
+
+    public GroupSettings(
+            RetryPolicy retry,
+            int maxAttempts,
+            WhenExhausted whenExhausted,
+            long consumeTimeoutMs,
+            long deadLetterRetentionMs,
+            ExpiredTo expiredTo) {
+        this(retry, maxAttempts, whenExhausted, consumeTimeoutMs, deadLetterRetentionMs, expiredTo, false);
+    }
 
     /** Whether a message that failed at {@code attempt} is to leave for the dead letter queue. */
     public boolean isExhausted(int attempt) {

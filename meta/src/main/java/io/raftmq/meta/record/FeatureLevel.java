@@ -31,6 +31,9 @@ public final class FeatureLevel {
     /** From here on there are groups of RocketMQ clients, and names may contain a vertical bar. */
     public static final int CLASSIC_GROUPS = 3;
 
+    /** From here on a group without live members can change its protocol or mode. */
+    public static final int TAKEOVER = 4;
+
     /** From here on users can have a signing secret. */
     public static final int SIGNING_SECRETS = 3;
 

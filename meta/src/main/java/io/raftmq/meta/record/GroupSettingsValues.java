@@ -12,6 +12,7 @@ public final class GroupSettingsValues {
 
     public static GroupSettingsValue of(GroupSettings settings) {
         GroupSettingsValue.Builder value = GroupSettingsValue.newBuilder()
+                .setFifo(settings.fifo())
                 .setMaxAttempts(settings.maxAttempts())
                 .setWhenExhausted(settings.whenExhausted().getNumber())
                 .setConsumeTimeoutMs(settings.consumeTimeoutMs())
@@ -43,6 +44,7 @@ public final class GroupSettingsValues {
                 whenExhausted,
                 value.getConsumeTimeoutMs(),
                 value.getDeadLetterRetentionMs(),
-                expiredTo);
+                expiredTo,
+                value.getFifo());
     }
 }

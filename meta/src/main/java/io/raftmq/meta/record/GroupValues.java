@@ -27,6 +27,7 @@ public final class GroupValues {
                 .setVersion(group.version())
                 .setRevision(group.revision())
                 .setCopyOf(group.copyOf())
+                .setTakenOver(group.takenOver())
                 .setClassic(group.classic());
         group.subscriptions().forEach((topic, filter) -> value.addSubscriptions(subscription(group, topic, filter)));
         if (!group.storedSets().equals(SubscriptionSets.NONE)) {
@@ -101,6 +102,6 @@ public final class GroupValues {
                 seen,
                 value.getCopyOf(),
                 value.getClassic(),
-                sets(value.getSets()));
+sets(value.getSets()),                value.getTakenOver());
     }
 }

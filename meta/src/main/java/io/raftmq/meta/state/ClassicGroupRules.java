@@ -1,13 +1,11 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.meta.model.ConsumerGroup;
-import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.record.FeatureLevel;
@@ -42,15 +40,15 @@ final class ClassicGroupRules {
         String name = Bounds.name("group", request.getGroup(), image);
         ClassicMembers members = checked(request.getMembers());
         ConsumerGroup known = image.groups().get(name);
-        if (known != null && !known.classic()) {
-            throw new MetaException(
-                    ErrorCode.WRONG_GROUP_MODE,
-                    "group " + name + " belongs to native clients: use another group, or delete it first");
+        if (known != null && !known.classic() && request.hasMembers() && members.getIdsCount() == 0) {
+            return Decision.unchanged(response);
         }
         if (known == null && request.hasMembers() && request.getSubscriptionsCount() == 0) {
             return Decision.unchanged(response);
         }
-        ConsumerGroup group = known == null ? created(request, image) : changed(known, request, image);
+        ConsumerGroup group = known == null
+                ? created(request, image)
+                : changed(GroupModeRules.admit(known, members, image, memory, now), request, image);
         if (members.getIdsCount() > 0) {
             group = group.joined().asClassic(members.getBroadcast() ? GroupMode.BROADCAST : GroupMode.QUEUE_BOUND);
         }

@@ -24,7 +24,8 @@ final class GroupLimits {
                 change.hasWhenExhausted() ? change.getWhenExhausted() : now.whenExhausted(),
                 change.hasConsumeTimeoutMs() ? change.getConsumeTimeoutMs() : now.consumeTimeoutMs(),
                 change.hasDeadLetterRetentionMs() ? change.getDeadLetterRetentionMs() : now.deadLetterRetentionMs(),
-                change.hasExpiredTo() ? change.getExpiredTo() : now.expiredTo()));
+                change.hasExpiredTo() ? change.getExpiredTo() : now.expiredTo(),
+                change.hasFifo() ? change.getFifo() : now.fifo()));
     }
 
     private static GroupSettings checked(GroupSettings settings) {

@@ -63,7 +63,7 @@ final class GroupRules {
                         + " live members, which is the limit; close one or use a second group");
 
         ConsumerGroup known = image.groups().get(name);
-        ConsumerGroup group = known == null ? created(request, wanted, image) : GroupModeRules.admit(known, request);
+        ConsumerGroup group = known == null ? created(request, wanted, image) : GroupModeRules.admit(known, request, image, memory, now);
         if (known == null) {
             checkRoom(group, image);
         }
@@ -289,7 +289,7 @@ final class GroupRules {
     }
 
     /** A leader that is new does not know yet who is there. */
-    private static void checkSure(ConsumerGroup group, LeaderMemory memory, long now) {
+    static void checkSure(ConsumerGroup group, LeaderMemory memory, long now) {
         int unsure = memory.members().unsureForMs(group.name(), now);
         if (unsure > 0) {
             throw MetaException.later(

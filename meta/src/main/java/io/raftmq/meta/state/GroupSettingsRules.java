@@ -7,6 +7,7 @@ import io.raftmq.meta.model.GroupSettingsAnswers;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.proto.GroupConfigured;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupSettingsValues;
 
 /** Decides about the settings of consumer groups. They may be set before the group's first member comes. */
@@ -18,7 +19,11 @@ final class GroupSettingsRules {
         AlterGroupResponse answer = AlterGroupResponse.newBuilder()
                 .setSettings(GroupSettingsAnswers.of(wanted))
                 .build();
-        if (wanted.equals(now)) {
+        if (wanted.fifo()) {
+            Bounds.level("storing a group's FIFO flag", FeatureLevel.TAKEOVER, image);
+        }
+        if (wanted.equals(now)
+                && (!request.getDeclare() || image.groupSettings().containsKey(name))) {
             return Decision.unchanged(answer);
         }
         if (!image.groupSettings().containsKey(name)) {

@@ -71,12 +71,38 @@ class ClassicGroupRulesTest {
     }
 
     @Test
-    void aGroupIsClassicOrNativeButNeverBoth() {
+    void belowLevelFourAGroupKeepsItsProtocol() {
         formAt(3);
         subscribe("native");
         register("classic", null, "*", "t");
         refused(ErrorCode.WRONG_GROUP_MODE, () -> register("native", null, "*"));
         refused(ErrorCode.WRONG_GROUP_MODE, () -> subscribe("classic"));
+    }
+
+    @Test
+    void aGroupChangesItsProtocolOnceItsMembersHaveGone() {
+        formAt(4);
+        register("g", members("a"), "*", "t", "%RETRY%g");
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> subscribe("g"));
+        register("g", members(), "*");
+        subscribe("g");
+        assertThat(describe("g").getClassic()).isFalse();
+
+        register("g", members(), "*");
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> register("g", members("a"), "*", "t"));
+        assertThat(describe("g").getMembersList()).containsExactly("m");
+        world.now += World.SESSION_MS;
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> register("g", null, "*", "t"));
+        register("g", members("a"), "*", "t");
+        assertThat(describe("g").getClassic()).isTrue();
+    }
+
+    @Test
+    void aGroupThatWasOnlyDeclaredIsFreeAtAnyLevel() {
+        formAt(3);
+        register("g", null, "*");
+        subscribe("g");
+        assertThat(describe("g").getClassic()).isFalse();
     }
 
     @Test

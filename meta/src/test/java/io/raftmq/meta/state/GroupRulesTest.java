@@ -112,7 +112,7 @@ class GroupRulesTest {
     }
 
     @Test
-    void aGroupKeepsItsMode() {
+    void aGroupKeepsItsModeWhileItHasMembers() {
         subscribe("g", "m1", "orders");
         refused(
                 ErrorCode.WRONG_GROUP_MODE,

@@ -29,6 +29,7 @@ public final class ClassicDecider {
     private final PartitionState applied;
     private final GroupOpener opener;
     private final OffsetReads reads;
+    private final TakeoverDecider takeover;
 
     /** By group, in {@link Now#leadingMs}. */
     private final Map<String, Long> renewed = new HashMap<>();
@@ -39,11 +40,12 @@ public final class ClassicDecider {
      */
     public record Now(long groupMs, long leadingMs) {}
 
-    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads) {
+    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads, TakeoverDecider takeover) {
         this.reads = reads;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
+        this.takeover = takeover;
     }
 
     /**
@@ -54,6 +56,9 @@ public final class ClassicDecider {
     public Decision<ClassicQueue> decide(ClassicQueueRequest request, long version, Now now) {
         String name = request.getGroup();
         Decision.Refused<ClassicQueue> refused = Checks.first(pipeline.refused(), Checks.group(name));
+        if (refused == null) {
+            refused = takeover.toOffsets(name, ClassicQueue.EPOCH, version, now.groupMs());
+        }
         if (refused != null) {
             return refused;
         }
@@ -135,6 +140,10 @@ public final class ClassicDecider {
         if (fence.getClassic().getBroadcast()) {
             return null;
         }
+        if (takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+            // The gateway then asks for the offset, which converts the group.
+            return new Decision.Refused<>(ErrorCode.POSITION_RESET, "group " + name + " has had other consumers", 0);
+        }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
         ClassicQueue queue = busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
         if (isFenced(name, fence.getClassic().getClientId(), queue, now)) {
@@ -160,7 +169,7 @@ public final class ClassicDecider {
             return;
         }
         ClassicQueue queue = find(fence.getGroup());
-        if (queue.offset() == CommittedOffset.NONE) {
+        if (queue.offset() == CommittedOffset.NONE && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
             long start = pipeline.view().head.logStart();
             store(fence.getGroup(), offset == start ? queue.at(start) : queue.resetTo(start), version, now);
         }
@@ -222,6 +231,10 @@ public final class ClassicDecider {
         ConsumerGroup group = opener.findOrOpen(name, version, time);
         if (group == null) {
             return opener.tooManyGroups();
+        }
+        Decision.Refused<ClassicQueue> refused = takeover.beforeCommit(group, wanted.offset(), time);
+        if (refused != null) {
+            return refused;
         }
         return new Decision.Await<>(
                 reads.commit(group, wanted.offset(), by, new CommitOffset(group.number(), wanted.stored()), time),

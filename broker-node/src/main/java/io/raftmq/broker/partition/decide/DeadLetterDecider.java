@@ -136,7 +136,7 @@ public final class DeadLetterDecider {
         if (group == null || index == null) {
             return pipeline.afterAll(0);
         }
-        if (resend && group.cursor() == ConsumerGroup.NOT_STARTED) {
+        if (resend && (group.cursor() == ConsumerGroup.NOT_STARTED || group.isCatchingUp())) {
             return new Decision.Refused<>(
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + name + " reads by offset, so single messages cannot be resent to it; consume "

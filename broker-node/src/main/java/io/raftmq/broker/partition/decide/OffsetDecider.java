@@ -27,6 +27,7 @@ final class OffsetDecider {
     private final QueueIndex queue;
     private final GroupOpener opener;
     private final OffsetReads reads;
+    private final TakeoverDecider takeover;
     private final MemberDecider members;
     private final DeadLetterDecider deadLetters;
 
@@ -36,7 +37,7 @@ final class OffsetDecider {
             QueueIndex queue,
             GroupOpener opener,
             MemberDecider members,
-            DeadLetterDecider deadLetters,
+TakeoverDecider takeover,            DeadLetterDecider deadLetters,
             OffsetReads reads) {
         this.reads = reads;
         this.members = members;
@@ -45,6 +46,7 @@ final class OffsetDecider {
         this.applied = applied;
         this.queue = queue;
         this.opener = opener;
+        this.takeover = takeover;
     }
 
     /** @param version of the group's subscriptions, 0 if it is not registered */
@@ -95,6 +97,9 @@ final class OffsetDecider {
                 pipeline.refused(),
                 Checks.group(request.getGroup()),
                 Checks.within("epoch", request.getEpoch(), 1, Long.MAX_VALUE));
+        if (refused == null) {
+            refused = takeover.toOffsets(request.getGroup(), request.getEpoch(), version, nowMs);
+        }
         if (refused != null) {
             return refused;
         }
@@ -163,6 +168,7 @@ final class OffsetDecider {
         if (group == null) {
             return opener.tooManyGroups();
         }
+        takeover.toLeases(group, time);
         return new Decision.Await<>(pipeline.append(new StartShared(group.number(), offset), time), offset);
     }
 
@@ -181,7 +187,14 @@ final class OffsetDecider {
         CommitOffset record = new CommitOffset(group.number(), wanted);
         if (wanted.resets() != committed(name).resets()) {
             reads.forget(name);
+if (version > 0 || group.isCatchingUp()) {
+takeover.beforeReset(group, wanted.offset(), time);
+}
             return new Decision.Await<>(pipeline.append(record, time), wanted.offset());
+        }
+        Decision.Refused<Long> refused = takeover.beforeCommit(group, wanted.offset(), time);
+        if (refused != null) {
+            return refused;
         }
         Committer by = wanted.epoch() == 0 ? Committer.PULL : Committer.OWNER;
         return new Decision.Await<>(reads.commit(group, wanted.offset(), by, record, time), wanted.offset());

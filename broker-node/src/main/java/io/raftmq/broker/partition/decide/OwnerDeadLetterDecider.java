@@ -18,7 +18,6 @@ import java.util.List;
  * gives up on. The committed offset does not move; the owner commits past the message once the letter is committed.
  */
 final class OwnerDeadLetterDecider {
-    private static final int RETRY_WHEN_FULL_MS = 1_000;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -54,7 +53,7 @@ final class OwnerDeadLetterDecider {
         if (stored.resets() != request.getResets()) {
             return OffsetDecider.wasReset(group.name());
         }
-        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
+        if (group.cursor() != ConsumerGroup.NOT_STARTED && !group.isCatchingUp()) {
             return new Decision.Refused<>(
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + group.name() + " consumes in shared mode in this partition",
@@ -81,11 +80,7 @@ final class OwnerDeadLetterDecider {
                     ErrorCode.MESSAGE_GONE, "retention has removed the message at offset " + offset, 0);
         }
         if (!deadLetters.hasRoom(group, 1)) {
-            return new Decision.Refused<>(
-                    ErrorCode.BUSY,
-                    "the dead letter queue of group " + group.name()
-                            + " is full in this partition; delete dead letters with: raftmq dlq delete",
-                    RETRY_WHEN_FULL_MS);
+            return TakeoverDecider.noRoom(group);
         }
         long time = pipeline.time(nowMs);
         long firstFailedMs = Math.max(1, time - request.getFailingForMs());

@@ -16,6 +16,7 @@ import io.raftmq.broker.partition.result.Cancelled;
 import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.broker.partition.result.ClaimBatchAnswer;
 import io.raftmq.broker.partition.result.Copied;
+import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.partition.result.HalfMessage;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.partition.result.Received;
@@ -79,6 +80,8 @@ public final class PartitionLeader {
     private final OffsetDecider offset;
     private final MemberDecider members;
     private final ClassicDecider classic;
+    private final TakeoverDecider takeover;
+    private final AdoptionDecider adoption;
     private final IdleGroupDecider idleGroups;
     private final CopyDecider copy;
     private final TrimDecider trim;
@@ -117,14 +120,18 @@ public final class PartitionLeader {
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
         spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
         failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
+        takeover = new TakeoverDecider(
+                pipeline, opener, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
+        adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
-        receive = new ReceiveDecider(pipeline, applied, queue, opener, places, failures, expiry, spills, warnings);
+        receive = new ReceiveDecider(
+                pipeline, applied, queue, opener, places, failures, expiry, spills, takeover, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener, reads);
-        classic = new ClassicDecider(pipeline, applied, opener, reads);
+        classic = new ClassicDecider(pipeline, applied, opener, reads, takeover);
         idleGroups = new IdleGroupDecider(pipeline, applied, opener);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
-        offset = new OffsetDecider(pipeline, applied, queue, opener, members, deadLetters, reads);
+        offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads);
         trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
@@ -332,6 +339,16 @@ public final class PartitionLeader {
     /** Decides for the groups of RocketMQ clients. */
     public ClassicDecider classic() {
         return classic;
+    }
+
+    /** What a fetch of a group from that offset may return. */
+    public FetchRange fetchRange(String group, long from) {
+        return takeover.unfinished(group, from);
+    }
+
+    /** Decides about the copies in a group's retry and dead-letter topics. */
+    public AdoptionDecider adoption() {
+        return adoption;
     }
 
     /** Adds a dead letter for a partition's owner; false for a repeat. FENCED, POSITION_RESET, MESSAGE_GONE, BUSY. */

@@ -191,6 +191,14 @@ public final class Pipeline {
         return appendTogether(List.of(record), timeMs);
     }
 
+    /** Adds a record that holds {@code bytes} of messages. */
+    ProposedEntry append(PartitionRecord record, int bytes, long timeMs) {
+        ProposedEntry entry = entryFor(bytes, timeMs);
+        entry.builder().add(record);
+        apply(record, 0, entry);
+        return entry;
+    }
+
     /** Adds two records to one entry, so that neither comes without the other. */
     ProposedEntry append(PartitionRecord first, PartitionRecord second, long timeMs) {
         return appendTogether(List.of(first, second), timeMs);

@@ -47,6 +47,7 @@ final class ReceiveDecider {
     private final PartitionState applied;
     private final QueueIndex queue;
     private final GroupOpener opener;
+    private final TakeoverDecider takeover;
     private final MessagePlaces places;
     private final FailureDecider failures;
     private final ExpiryDecider expiry;
@@ -64,6 +65,7 @@ final class ReceiveDecider {
             FailureDecider failures,
             ExpiryDecider expiry,
             SpillDecider spills,
+            TakeoverDecider takeover,
             LimitWarnings warnings) {
         this.spills = spills;
         this.warnings = warnings;
@@ -74,6 +76,7 @@ final class ReceiveDecider {
         this.applied = applied;
         this.queue = queue;
         this.opener = opener;
+        this.takeover = takeover;
     }
 
     /** @param sifting what is known of the group's filter; null if it has none */
@@ -104,6 +107,7 @@ final class ReceiveDecider {
         if (group == null) {
             group = opener.open(request.getGroup(), time);
         }
+        takeover.toLeases(group, time);
         if (group.cursor() == ConsumerGroup.NOT_STARTED) {
             pipeline.append(new StartShared(group.number(), startOffset(request, from)), time);
         }

@@ -65,7 +65,7 @@ final class RedeliverDecider {
         if (group == null) {
             return refuse(ErrorCode.UNKNOWN_GROUP, "group " + name + " has received nothing in this partition", 0);
         }
-        if (group.cursor() == ConsumerGroup.NOT_STARTED) {
+        if (group.cursor() == ConsumerGroup.NOT_STARTED || group.isCatchingUp()) {
             return refuse(
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + name

@@ -42,7 +42,7 @@ final class TrimDecider {
         }
         long time = pipeline.time(nowMs);
         long start = pipeline.view().head.logStart();
-        long target = target(retention, time);
+        long target = Math.min(target(retention, time), firstWaitingRetry(retention, time));
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
@@ -65,14 +65,27 @@ final class TrimDecider {
     }
 
     private long target(Retention retention, long time) {
-        long byAge = retention.maxAgeMs() < 0
-                ? 0
-                : queue.firstWhere(
-                        batch -> batch.storeTimeMs() > applied.head.pauses().cutoff(time, retention.maxAgeMs()));
+        long byAge = byAge(retention.maxAgeMs(), time);
         long bySize =
                 Math.min(newestBatch(), Math.max(bySize(retention.maxBytes()), byPressure(retention.pressedBelow())));
         // With batches in flight the end is not the end any more when the trim is replayed: keep the newest one then.
         return Math.max(pipeline.isIdle() ? byAge : Math.min(byAge, newestBatch()), bySize);
+    }
+
+    private long firstWaitingRetry(Retention retention, long time) {
+        if (retention.retriesOf().isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        long position = new GroupStandings(pipeline.view()).positions().getOrDefault(retention.retriesOf(), 0L);
+        return Math.max(
+                queue.firstWhere(batch -> batch.endOffset() > position), byAge(retention.retriesMaxAgeMs(), time));
+    }
+
+    private long byAge(long maxAgeMs, long time) {
+        return maxAgeMs < 0
+                ? 0
+                : queue.firstWhere(
+                        batch -> batch.storeTimeMs() > applied.head.pauses().cutoff(time, maxAgeMs));
     }
 
     private long bySize(long maxBytes) {

@@ -126,12 +126,12 @@ final class DeadLetterCodec {
         return new Letter(from.varint(), from.varint(), at(from));
     }
 
-    private static void kept(Kept part, ByteSink to) {
+    static void kept(Kept part, ByteSink to) {
         to.varint(part.first()).varint(part.count());
         at(part.at(), to);
     }
 
-    private static Kept kept(ByteSource from) {
+    static Kept kept(ByteSource from) {
         return new Kept(from.varint(), from.varint(1, Integer.MAX_VALUE), at(from));
     }
 

@@ -34,6 +34,7 @@ public sealed interface PartitionRecord
                 DedupeRecord,
                 DeadLetterRecord,
                 ModeRecord,
+                TakeoverRecord,
                 StoryRecord,
                 SpillRecord,
                 RestoreRecord,

@@ -96,6 +96,9 @@ public final class RecordCodec {
         if (record instanceof StoryRecord r) {
             return StoryCodec.write(r, to);
         }
+        if (record instanceof TakeoverRecord r) {
+            return TakeoverCodec.write(r, to);
+        }
         if (record instanceof ModeRecord r) {
             return ModeCodec.write(r, to);
         }
@@ -145,6 +148,8 @@ public final class RecordCodec {
             case RecordType.SKIP_NUMBERS -> new PartitionRecord.SkipNumbers(from.varint());
             case RecordType.FORGET_ALL_PRODUCERS -> new PartitionRecord.ForgetAllProducers();
             case RecordType.FORGET_PRODUCERS -> new ForgetProducers(ids(from));
+            case RecordType.TO_LEASES, RecordType.TO_OFFSETS, RecordType.ENCLOSE, RecordType.ADOPT ->
+                TakeoverCodec.read(type, from);
             case RecordType.ACQUIRE -> ModeCodec.readAcquire(from);
             case RecordType.PUT_MEMBER -> ModeCodec.readPutMember(from);
             case RecordType.RESET_MEMBERS -> ModeCodec.readResetMembers(from);

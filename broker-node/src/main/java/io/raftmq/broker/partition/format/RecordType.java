@@ -40,6 +40,11 @@ public final class RecordType {
     static final int FORGET_MEMBERS = 63;
     static final int PUT_GROUP = 64;
 
+    static final int TO_LEASES = 115;
+    static final int TO_OFFSETS = 116;
+    static final int ENCLOSE = 117;
+    static final int ADOPT = 118;
+
     static final int BEGIN_TRANSACTIONS = 30;
     static final int CHECK_TRANSACTIONS = 31;
     static final int END_TRANSACTIONS = 32;
@@ -106,6 +111,7 @@ public final class RecordType {
                     REDELIVER -> FeatureLevel.FIRST;
             case PACK_KEYS -> FeatureLevel.PACKED_KEYS;
             case START_LEDGERS, MARK, DISMISS, TRIM_FOR_SPACE, ADVANCE_WITH_REASONS -> FeatureLevel.LEDGERS;
+            case TO_LEASES, TO_OFFSETS, ENCLOSE, ADOPT -> FeatureLevel.TAKEOVER;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

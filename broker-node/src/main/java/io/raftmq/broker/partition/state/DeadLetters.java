@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Resend;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.deadletter.StoredAt;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
@@ -66,22 +67,8 @@ final class DeadLetters {
         }
         List<OffsetRange> dead = new ArrayList<>();
         for (Death death : record.deaths()) {
-            Kept kept = death.kept();
-            story.dead(group, death, record.reason(), record.note(), at, changes);
-            pin(kept.at(), kept.count());
-            for (int i = 0; i < kept.count(); i++) {
-                DeadLetter letter = new DeadLetter(
-                        group.deadLetters().add(),
-                        kept.first() + i,
-                        kept.at().plus(i),
-                        record.reason(),
-                        death.attempts(),
-                        death.firstFailedMs(),
-                        at.timeMs(),
-                        record.note());
-                changes.letterPut(group, letter);
-            }
-            dead.add(new OffsetRange(kept.first(), kept.count()));
+            addLetters(group, death, record.reason(), record.note(), at, changes);
+            dead.add(new OffsetRange(death.kept().first(), death.kept().count()));
         }
         changes.lettersCounted(group);
         // A group that reads by offset has no cursor and nothing outstanding. It has letters from feature level 3 on.
@@ -90,6 +77,35 @@ final class DeadLetters {
             release(group, dead, changes);
         } else {
             state.ledgers.markDead(group, dead);
+        }
+    }
+
+    /** Adds the letter of a message that a classic consumer gave up on. The cursor stays, since it may not have reached it. */
+    void adopt(ConsumerGroup group, Death death, At at, Changes changes) {
+        long offset = death.kept().first();
+        addLetters(group, death, DeadReason.FAILED, DeadLetter.NOTE_ADOPTED, at, changes);
+        changes.lettersCounted(group);
+        if (!group.outstanding().within(offset, offset + 1).isEmpty()) {
+            group.done(List.of(new OffsetRange(offset, 1)), at.timeMs(), changes);
+        }
+        release(group, offset, offset + 1, changes);
+    }
+
+    private void addLetters(ConsumerGroup group, Death death, DeadReason reason, String note, At at, Changes changes) {
+        Kept kept = death.kept();
+        story.dead(group, death, reason, note, at, changes);
+        pin(kept.at(), kept.count());
+        for (int i = 0; i < kept.count(); i++) {
+            DeadLetter letter = new DeadLetter(
+                    group.deadLetters().add(),
+                    kept.first() + i,
+                    kept.at().plus(i),
+                    reason,
+                    death.attempts(),
+                    death.firstFailedMs(),
+                    at.timeMs(),
+                    note);
+            changes.letterPut(group, letter);
         }
     }
 

@@ -27,6 +27,7 @@ import io.raftmq.broker.partition.format.RestoreRecord;
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.format.StoryRecord;
+import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -240,6 +241,8 @@ public final class PartitionState {
             forget(r, changes);
         } else if (record instanceof RestoreRecord r) {
             RestoreReplay.apply(r, this, at, changes);
+        } else if (record instanceof TakeoverRecord r) {
+            new TakeoverReplay(this, story).apply(r, at, changes);
         } else if (record instanceof ModeRecord r) {
             ModeReplay.apply(r, this, at, changes);
         } else if (record instanceof TransactionRecord r) {

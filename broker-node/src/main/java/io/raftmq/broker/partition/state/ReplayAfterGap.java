@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
+import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.ProducerState;
@@ -219,6 +220,10 @@ public final class ReplayAfterGap {
             return new PartitionRecord.CommitOffset(
                     group(r.group()),
                     new CommittedOffset(limited(was.offset()), was.epoch(), was.resets(), was.metadata()));
+        } else if (record instanceof TakeoverRecord.ToLeases r) {
+            return new TakeoverRecord.ToLeases(group(r.group()));
+        } else if (record instanceof TakeoverRecord.ToOffsets r) {
+            return new TakeoverRecord.ToOffsets(group(r.group()));
         } else if (record instanceof ModeRecord.Acquire r) {
             return new ModeRecord.Acquire(group(r.group()), r.epoch());
         } else if (record instanceof ModeRecord.PutMember r && group(r.group()) != UNKNOWN_GROUP) {

@@ -134,7 +134,11 @@ public final class StatePersister implements Changes {
 
     @Override
     public void priorityCursorsChanged(ConsumerGroup group) {
-        out.put(StateKeys.priorityCursors(group.number()), StateValues.priorityCursors(group));
+        if (group.cursor() == ConsumerGroup.NOT_STARTED) {
+            out.delete(StateKeys.priorityCursors(group.number()));
+        } else {
+            out.put(StateKeys.priorityCursors(group.number()), StateValues.priorityCursors(group));
+        }
     }
 
     @Override

@@ -10,10 +10,14 @@ public final class GroupNames {
 
     /** Refuses a native consumer that names a group of RocketMQ clients. */
     public static void requireNative(MetadataImage image, String group) {
-        if (image.group(group).filter(known -> known.classic()).isPresent()) {
+        if (image.group(group)
+                .filter(known -> known.classic() && !known.subscriptions().isEmpty())
+                .isPresent()) {
             throw new InvalidRequestException(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + group + " belongs to RocketMQ clients: use another group, or delete it first");
+                    "group " + group
+                            + " is used by RocketMQ's classic clients: once they have stopped, a push, simple or stream"
+                            + " consumer can continue it");
         }
     }
 

@@ -47,7 +47,9 @@ final class ClassicQueueHandler implements ApiHandler {
         if (!image.group(group).map(ConsumerGroup::classic).orElse(true)) {
             throw new InvalidRequestException(
                     ErrorCode.WRONG_GROUP_MODE,
-                    "group " + group + " belongs to native clients: use another group, or delete it first");
+                    "group " + group
+                            + " is used by native, gRPC or HTTP consumers: once they have stopped, a classic consumer"
+                            + " can continue it");
         }
     }
 

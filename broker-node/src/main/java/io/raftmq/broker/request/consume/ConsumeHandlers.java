@@ -21,6 +21,7 @@ public final class ConsumeHandlers {
         table.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(lookup));
         table.put(ApiKey.COMMIT_OFFSET, new CommitOffsetHandler(lookup));
         table.put(ApiKey.ADD_DEAD_LETTER, new AddDeadLetterHandler(lookup));
+        table.put(ApiKey.ADOPT, new AdoptHandler(lookup));
         table.put(ApiKey.CLASSIC_QUEUE, new ClassicQueueHandler(lookup));
         table.put(ApiKey.FETCH_OFFSET, new FetchOffsetHandler(lookup));
         table.put(ApiKey.ACQUIRE, new AcquireHandler(lookup, node.images()));

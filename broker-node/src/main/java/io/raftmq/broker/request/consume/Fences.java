@@ -4,9 +4,11 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.runtime.LeaderContext;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ReadFence;
 import org.jspecify.annotations.Nullable;
 
@@ -65,5 +67,25 @@ final class Fences {
             return ErrorCode.FENCED;
         }
         return now.resets() == fence.getResets() ? null : ErrorCode.POSITION_RESET;
+    }
+
+    /** What the fetch may return: a group that took over from consumers with leases does not get what those acked. */
+    static FetchRange range(FetchRequest request, LeaderContext leader) {
+        return request.hasFence() && !request.getFence().getClassic().getBroadcast()
+                ? leader.leader().fetchRange(request.getFence().getGroup(), request.getOffset())
+                : new FetchRange(request.getOffset(), Long.MAX_VALUE);
+    }
+
+    /** Responds with just the next offset if the fetch starts before its range, and returns whether it did. */
+    static boolean skipTo(FetchRange range, Call call, FetchRequest request, LeaderContext leader) {
+        if (range.first() == request.getOffset()) {
+            return false;
+        }
+        call.answer(FetchResponse.newBuilder()
+                .setLogStartOffset(leader.machine().logStartOffset())
+                .setEndOffset(leader.machine().endOffset())
+                .setNextOffset(range.first())
+                .build());
+        return true;
     }
 }

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
+import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.quota.Pause;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
@@ -157,6 +158,10 @@ final class FetchHandler implements ApiHandler {
                         "offset " + request.getOffset() + " is outside the retained range " + start + " to " + end);
                 return Attempt.ANSWERED;
             }
+            FetchRange range = Fences.range(request, leader);
+            if (Fences.skipTo(range, call, request, leader)) {
+                return Attempt.ANSWERED;
+            }
             List<QueueEntry> fresh = scan(machine, lookedTo);
             if (!last && request.getMaxWaitMs() > 0 && isTooLittle(fresh)) {
                 leader.leader()
@@ -172,7 +177,7 @@ final class FetchHandler implements ApiHandler {
             String group = Fences.group(request);
             FetchResponse.Builder header =
                     FetchResponse.newBuilder().setLogStartOffset(start).setEndOffset(end);
-            batches = withoutLost(leader, batches, header);
+            batches = withoutLost(leader, range.clip(batches), header);
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
             noteRead(leader, header.getNextOffset(), cut.batches());

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
+import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.read.Sifted;
 import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.FlowControl;
@@ -110,12 +111,16 @@ final class FilteredFetch implements Poll {
                             + machine.endOffset());
             return Attempt.ANSWERED;
         }
+        FetchRange range = Fences.range(request, leader);
+        if (Fences.skipTo(range, call, request, leader)) {
+            return Attempt.ANSWERED;
+        }
         if (found.isEmpty() && !sifting) {
             limit.apply(filters.of(request, filter));
-            sift(leader);
+            sift(leader, range);
         }
         boolean atEnd = !sifting && (position == machine.endOffset() || limit.stopsAt(position));
-        if (found.isEmpty() && !last && !(atEnd && !waitsForMore)) {
+        if (found.isEmpty() && !last && position < range.end() && !(atEnd && !waitsForMore)) {
             return Attempt.WAITING;
         }
         if (found.isEmpty() && limit.stopsAt(position)) {
@@ -125,11 +130,14 @@ final class FilteredFetch implements Poll {
         return Attempt.ANSWERED;
     }
 
-    private void sift(LeaderContext leader) {
-        for (int i = 0; i < UNREAD_IN_A_ROW && position < leader.machine().endOffset(); i++) {
+    private void sift(LeaderContext leader, FetchRange range) {
+        for (int i = 0;
+                i < UNREAD_IN_A_ROW
+                        && position < Math.min(range.end(), leader.machine().endOffset());
+                i++) {
             List<QueueEntry> stretch =
                     leader.machine().messages().scan(position, Waits.bytes(request.getMaxBytes()), STRETCH);
-            stretch = limit.cut(stretch, position, leader);
+            stretch = limit.cut(range.clip(stretch), position, leader);
             if (stretch.isEmpty()) {
                 return;
             }

@@ -18,7 +18,10 @@ public final class MetadataHandlers {
             MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
             table.put(
                     api.key(),
-                    api.key() == ApiKey.SUBSCRIBE ? new SubscribeHandler(handler, node.meta()::image) : handler);
+                    api.key() == ApiKey.SUBSCRIBE
+                            ? new SubscribeHandler(
+                                    handler, node.meta()::image, node.counters().refusals())
+                            : handler);
             if (api.key() == ApiKey.ALTER_USER) {
                 table.put(api.key(), new AlterUserHandler(handler, access));
             }

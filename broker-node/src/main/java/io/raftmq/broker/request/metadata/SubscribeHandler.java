@@ -3,6 +3,9 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.filter.SubscriptionCheck;
+
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
@@ -15,8 +18,10 @@ import java.util.function.Supplier;
 final class SubscribeHandler implements ApiHandler {
     private final MetadataGroupHandler metadataGroup;
     private final Supplier<MetadataImage> image;
+    private final HiddenRefusals refusals;
 
-    SubscribeHandler(MetadataGroupHandler metadataGroup, Supplier<MetadataImage> image) {
+    SubscribeHandler(MetadataGroupHandler metadataGroup, Supplier<MetadataImage> image, HiddenRefusals refusals) {
+        this.refusals = refusals;
         this.metadataGroup = metadataGroup;
         this.image = image;
     }
@@ -35,6 +40,16 @@ final class SubscribeHandler implements ApiHandler {
                 call.fail(ErrorCode.BAD_FILTER, problem);
                 return;
             }
+        }
+        if (request.getStandby() && group != null && group.classic()) {
+            refusals.report(new Refusal(
+                    Refusal.Kind.GROUP_MODE,
+                    "native",
+                    group.name(),
+                    "",
+                    request.getMember(),
+                    "the group has live classic members, so this consumer waits",
+                    "Stop them, and it continues at their positions."));
         }
         metadataGroup.submit(call, request.build());
     }

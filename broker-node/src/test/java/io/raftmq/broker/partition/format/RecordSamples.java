@@ -84,6 +84,11 @@ public final class RecordSamples {
                             .toList()),
             new PartitionRecord.Fail(3, DeadReason.FAILED, "no stock", 5_000, RANGES),
             new PartitionRecord.Fail(3, DeadReason.TIMED_OUT, "", 0, RANGES),
+            new TakeoverRecord.ToLeases(3),
+            new TakeoverRecord.ToOffsets(3),
+            new TakeoverRecord.Enclose(3, 300, BATCH.bytes()),
+            new TakeoverRecord.Adopt(
+                    3, new RedeliveryId(7, -1), new Kept(300, 1, new StoredAt(9, 20, 500, 2, 1_000)), 4, true),
             new HeldRecord.Release(HELD),
             new HeldRecord.Forget(HELD),
             new HeldRecord.Own("shop", 17),

@@ -15,9 +15,9 @@ import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.DeleteGroupResponse;
-import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
-import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.client.wire.proto.GroupSettings;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -48,6 +48,7 @@ final class GroupConfigHandlers {
                 "group " + RefusedException.quote(group) + " does not exist; create it with mqadmin updateSubGroup");
     }
 
+    /** Stores only settings: the first consumer chooses the protocol. */
     private CompletableFuture<Command> update(Exchange exchange) {
         exchange.requireAdministrator();
         JsonNode config = JsonBody.read(exchange.request());
@@ -65,28 +66,15 @@ final class GroupConfigHandlers {
                     ResponseCode.INVALID_PARAMETER,
                     "retryMaxTimes of group " + RefusedException.quote(group) + " must be from 0 to " + mostRetries);
         }
-        return catalog.catchUp(exchange)
-                .thenCompose(image -> Catalog.isNative(image, group)
-                        ? CompletableFuture.completedFuture(exchange.request().success())
-                        : create(exchange, group))
-                .thenCompose(success -> retries == retries(exchange.image(), group)
-                        ? CompletableFuture.completedFuture(success)
-                        : setRetries(exchange, group, retries));
-    }
-
-    private static CompletableFuture<Command> create(Exchange exchange, String group) {
-        RegisterClassicGroupRequest header =
-                RegisterClassicGroupRequest.newBuilder().setGroup(group).build();
-        return exchange.call(Request.of(ApiKey.REGISTER_CLASSIC_GROUP, header, RegisterClassicGroupResponse.parser())
-                        .asRepeatable())
-                .thenApply(created -> exchange.request().success());
-    }
-
-    private static CompletableFuture<Command> setRetries(Exchange exchange, String group, int retries) {
+        GroupSettings.Builder change = GroupSettings.newBuilder().setMaxAttempts(retries + 1);
+        GroupRetryPolicies.read(config).ifPresent(change::setRetry);
+        if (exchange.image().featureLevel() >= FeatureLevel.TAKEOVER) {
+            change.setFifo(config.path("consumeMessageOrderly").asBoolean(false));
+        }
         AlterGroupRequest header = AlterGroupRequest.newBuilder()
                 .setGroup(group)
-                .setChange(
-                        io.raftmq.client.wire.proto.GroupSettings.newBuilder().setMaxAttempts(retries + 1))
+                .setChange(change)
+                .setDeclare(true)
                 .build();
         return exchange.call(Request.of(ApiKey.ALTER_GROUP, header, AlterGroupResponse.parser())
                         .asRepeatable())
@@ -135,10 +123,13 @@ final class GroupConfigHandlers {
 
     /** Tools fill in RocketMQ's defaults for the other fields. */
     private static ObjectNode describe(MetadataImage image, String group) {
-        return JsonBody.object()
+        ObjectNode config = JsonBody.object()
                 .put("groupName", group)
                 .put("consumeEnable", true)
                 .put("retryQueueNums", 1)
+                .put("consumeMessageOrderly", image.settingsOf(group).fifo())
                 .put("retryMaxTimes", retries(image, group));
+        GroupRetryPolicies.write(image.settingsOf(group).retry(), config);
+        return config;
     }
 }

@@ -19,6 +19,11 @@ public final class MessageFields {
     public static final String SHARDING_KEY = "__SHARDINGKEY";
     public static final String DELAY = "DELAY";
     public static final String TRANSACTION = "TRAN_MSG";
+    public static final String RETRY_TOPIC = "RETRY_TOPIC";
+    public static final String ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
+    /** Marks a copy in a dead-letter topic that mirrors a dead letter of its original's partition. */
+    public static final String MIRRORED = "raftmq.mirrored";
+
     public static final int MAX_LEVEL = 18;
 
     /** Holds the dedupe key in retry and dead-letter topics, where the same message is stored repeatedly. */
@@ -31,7 +36,7 @@ public final class MessageFields {
 
     /** Transport flags, and what a broker adds on delivery and a client may send back. */
     private static final List<String> NOT_STORED =
-            List.of("WAIT", TRANSACTION, "CLUSTER", "MSG_REGION", "TRACE_ON", "MIN_OFFSET", "MAX_OFFSET");
+            List.of("WAIT", MIRRORED, TRANSACTION, "CLUSTER", "MSG_REGION", "TRACE_ON", "MIN_OFFSET", "MAX_OFFSET");
 
     private static final int[] LEVEL_SECONDS = {
         1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200

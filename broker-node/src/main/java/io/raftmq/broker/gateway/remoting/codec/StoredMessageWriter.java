@@ -61,7 +61,7 @@ public final class StoredMessageWriter {
         properties.put("MSG_REGION", "DefaultRegion");
         properties.put("TRACE_ON", "true");
         byte[] text = PropertyText.write(properties, propertyOmitted);
-        byte[] topic = place.topic().getBytes(StandardCharsets.UTF_8);
+        byte[] topic = topicName(place, message).getBytes(StandardCharsets.UTF_8);
         byte[] body = message.body();
         byte[] storeAddress = broker.getAddress().getAddress();
         BornHost born = BornHost.parse(message.bornHost());
@@ -95,6 +95,18 @@ public final class StoredMessageWriter {
                 .putShort((short) text.length)
                 .put(text)
                 .array();
+    }
+
+    /** Clients read the length as a signed byte. A copy in a topic with a longer name is shown under its original's topic. */
+    private static String topicName(Place place, MessageRecord message) {
+        String name = place.topic();
+        if (name.length() <= Byte.MAX_VALUE) {
+            return name;
+        }
+        String original = message.properties().getOrDefault(MessageFields.RETRY_TOPIC, name);
+        return original.getBytes(StandardCharsets.UTF_8).length <= Byte.MAX_VALUE
+                ? original
+                : name.substring(0, Byte.MAX_VALUE);
     }
 
     /** One body of several messages. */

@@ -5,12 +5,15 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.regex.Pattern;
 
 /** What every request of a consumer group checks first. */
 final class GroupAccess {
-    /** Leaves room for the prefix of the group's retry topic. */
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]{1,120}");
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]{1,127}");
 
     private GroupAccess() {}
 
@@ -21,15 +24,26 @@ final class GroupAccess {
             throw new RefusedException(
                     ResponseCode.INVALID_PARAMETER,
                     "group name " + RefusedException.quote(group)
-                            + " is not valid: use 1 to 120 characters from a-z A-Z 0-9 _ % | -");
+                            + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ % | -");
         }
-        if (exchange.image().group(group).filter(known -> !known.classic()).isPresent()) {
+        ConsumerGroup known = exchange.image().groups().get(group);
+        if (known != null && !known.classic()) {
             throw new RefusedException(
                     ResponseCode.NO_PERMISSION,
-                    "group " + group
-                            + " belongs to native RaftMQ clients: use another group, or delete it with raftmq group delete");
+                    "group " + group + " is used by native, gRPC or HTTP consumers: "
+                            + advice(known, exchange.image()));
         }
         return group;
+    }
+
+    private static String advice(ConsumerGroup group, MetadataImage image) {
+        if (image.featureLevel() < FeatureLevel.TAKEOVER) {
+            return "to continue it with classic consumers, upgrade all nodes and run raftmq cluster alter --feature-level "
+                    + FeatureLevel.TAKEOVER;
+        }
+        return group.mode() == GroupMode.BROADCAST
+                ? "once they have stopped, only broadcasting consumers can continue it"
+                : "once they have stopped, a running classic consumer continues at their positions";
     }
 
     /** Clients that leave the assignment to the broker subscribe to these in case it chooses POP. They never exist here. */

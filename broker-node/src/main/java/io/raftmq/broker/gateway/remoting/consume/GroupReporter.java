@@ -155,6 +155,9 @@ final class GroupReporter {
         if (response != null) {
             renewEveryNanos = TimeUnit.MILLISECONDS.toNanos(response.getSessionMs()) / 3;
         } else if (thrown != null && isRefusal(thrown)) {
+            if (Futures.code(thrown) == ErrorCode.WRONG_GROUP_MODE && failed.size() < MAX_MEMBERS) {
+                failed.add(group); // its members take the group over as soon as the others have gone
+            }
             if (warned.add(group)) {
                 LOG.warn(
                         "group {} of RocketMQ clients is not registered: {}",

@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -30,6 +31,9 @@ final class Rebalances {
 
     /** A client drops a queue up to 10 s after its offset moved, and takes it up again only in a rebalance. */
     private static final int QUEUE_DROPPED_MS = 11_000;
+
+    /** When members are told that they have taken their group over. The node that they ask next may learn of it later. */
+    private static final List<Integer> TAKEOVER_SECONDS = List.of(0, 1, 3);
 
     private static final int RETRY_MS = 1_000;
     private static final int MAX_REMINDERS = 10_000;
@@ -109,6 +113,12 @@ final class Rebalances {
         MetadataImage before = seen;
         MetadataImage now = context.node().api().image();
         seen = now;
+        if (before.groups() != now.groups()) {
+            context.clients().consumerGroups().stream()
+                    .filter(group -> isClassic(now, group) && !isClassic(before, group))
+                    .forEach(group ->
+                            TAKEOVER_SECONDS.forEach(seconds -> later(seconds * 1_000, () -> notifyConnected(group))));
+        }
         if (before.topics() == now.topics()) {
             return;
         }
@@ -121,6 +131,10 @@ final class Rebalances {
                 NEW_QUEUE_SECONDS.forEach(seconds -> later(seconds * 1_000, () -> notifyConnected(group)));
             }
         }
+    }
+
+    private static boolean isClassic(MetadataImage image, String group) {
+        return image.group(group).map(ConsumerGroup::classic).orElse(true);
     }
 
     private static int partitions(MetadataImage image, String topic) {

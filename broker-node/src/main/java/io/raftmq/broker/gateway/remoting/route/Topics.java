@@ -69,13 +69,28 @@ public final class Topics {
         if (!implicit && (!exchange.image().settings().autoCreateTopics() || name.equals(TopicNames.AUTO_CREATE))) {
             return require(exchange, clientName);
         }
-        CreateTopicRequest request = CreateTopicRequest.newBuilder()
-                .setName(name)
-                .setPartitions(implicit ? 1 : Math.max(1, Math.min(queues, AUTO_CREATE_QUEUES)))
-                .setSettings(TopicSettings.newBuilder()
-                        .setMaxMessageBytes(ofGroup ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES : MAX_MESSAGE_BYTES))
-                .build();
+        CreateTopicRequest request = ofGroup
+                ? groupTopic(name)
+                : CreateTopicRequest.newBuilder()
+                        .setName(name)
+                        .setPartitions(implicit ? 1 : Math.max(1, Math.min(queues, AUTO_CREATE_QUEUES)))
+                        .setSettings(TopicSettings.newBuilder().setMaxMessageBytes(MAX_MESSAGE_BYTES))
+                        .build();
         return exchange.onLoop(create(exchange, request)).thenCompose(created -> require(exchange, clientName));
+    }
+
+    /** Creates a group's retry or dead-letter topic. The latter ignores the default retention of topics, since the group has its own. */
+    public static CreateTopicRequest groupTopic(String name) {
+        TopicSettings.Builder settings =
+                TopicSettings.newBuilder().setMaxMessageBytes(TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
+        if (SystemTopic.DEAD.matches(name)) {
+            settings.setRetentionMs(TopicConfig.DEFAULT_RETENTION_MS).setRetentionBytes(TopicConfig.UNLIMITED);
+        }
+        return CreateTopicRequest.newBuilder()
+                .setName(name)
+                .setPartitions(1)
+                .setSettings(settings)
+                .build();
     }
 
     /** Concurrent first sends share one request. */

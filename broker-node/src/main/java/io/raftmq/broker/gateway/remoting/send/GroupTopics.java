@@ -48,9 +48,10 @@ final class GroupTopics {
         MessageRecord message = failed.message();
         // These come first, so that they are delivered even if a native message's properties exceed RocketMQ's limit.
         Map<String, String> properties = new LinkedHashMap<>();
-        properties.put("RETRY_TOPIC", failed.place().topic());
-        properties.put("ORIGIN_MESSAGE_ID", offsetMessageId);
+        properties.put(MessageFields.RETRY_TOPIC, failed.place().topic());
+        properties.put(MessageFields.ORIGIN_MESSAGE_ID, offsetMessageId);
         properties.putAll(message.properties());
+        properties.remove(MessageFields.MIRRORED);
         if (BatchKind.of(message) == BatchKind.HALF) {
             properties.put(MessageFields.TRANSACTION, "true");
         }

@@ -20,4 +20,10 @@ public record DeadLetter(
         int attempts,
         long firstFailedMs,
         long deadMs,
-        String note) {}
+        String note) {
+    /** The note of a letter that mirrors a copy in the group's dead-letter topic. */
+    public static final String NOTE_ADOPTED = "sent back by a classic consumer";
+
+    /** The note of a retry that had outlived retention when its group began to read by offset. */
+    public static final String NOTE_UNREACHABLE = "a retry past retention, which cannot be read by offset";
+}

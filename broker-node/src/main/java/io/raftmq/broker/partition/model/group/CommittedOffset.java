@@ -14,6 +14,10 @@ public record CommittedOffset(long offset, long epoch, long resets, String metad
     /** Nothing was committed, and nobody has the partition. */
     public static final CommittedOffset NOTHING = new CommittedOffset(NONE, 0, 0, "");
 
+    public CommittedOffset at(long newOffset) {
+        return new CommittedOffset(newOffset, epoch, resets, metadata);
+    }
+
     /** The same, for a new owner. */
     public CommittedOffset ownedBy(long newEpoch) {
         return new CommittedOffset(offset, newEpoch, resets, metadata);

@@ -108,6 +108,15 @@ public final class ConsumerGroup {
         return committed;
     }
 
+    public CommittedOffset committedOrNothing() {
+        return committed == null ? CommittedOffset.NOTHING : committed;
+    }
+
+    /** Whether consumers read by offset, and have yet to reach the cursor that consumers with leases left. */
+    public boolean isCatchingUp() {
+        return cursor() != NOT_STARTED && committed != null && committed.epoch() > 0;
+    }
+
     /** Group time of the last commit; 0 if there was none. */
     public long committedMs() {
         return committedMs;
@@ -306,6 +315,13 @@ public final class ConsumerGroup {
         OutstandingChange change = change(changes);
         table.cut(offset, offset + 1, change);
         change.offer(offset, 1, nowMs);
+        change.settle(nowMs);
+    }
+
+    /** A message that is behind the cursor and not outstanding is due again, after so many failed attempts. */
+    public void retry(long offset, int attempts, long nowMs, GroupChanges changes) {
+        OutstandingChange change = change(changes);
+        table.add(new Run(offset, 1, attempts, 0, nowMs, false), change);
         change.settle(nowMs);
     }
 

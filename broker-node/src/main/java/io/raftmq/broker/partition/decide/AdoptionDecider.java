@@ -1,0 +1,194 @@
+package io.raftmq.broker.partition.decide;
+
+import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
+import io.raftmq.broker.partition.format.TakeoverRecord.Adopt;
+import io.raftmq.broker.partition.format.TakeoverRecord.Enclose;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.Kept;
+import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.query.MessagePlaces;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AdoptRequest;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the copies in a group's retry and dead-letter topics into retries and dead letters of the partition that they came from, and
+ * stores how far the copies have been handled.
+ */
+public final class AdoptionDecider {
+    /** From {@link #enclose}: the request is a repeat. */
+    public static final long DONE = -1;
+
+    private static final int RETRY_MS = 1_000;
+    private static final int MAX_PROBES = 1_000;
+
+    private final Pipeline pipeline;
+    private final PartitionState applied;
+    private final GroupOpener opener;
+    private final DeadLetterDecider deadLetters;
+    private final FailureDecider failures;
+    private final MessagePlaces places;
+    private final Set<Slot> enclosing = new HashSet<>();
+
+    private record Slot(int group, long offset) {}
+
+    AdoptionDecider(
+            Pipeline pipeline,
+            PartitionState applied,
+            GroupOpener opener,
+            DeadLetterDecider deadLetters,
+            FailureDecider failures,
+            MessagePlaces places) {
+        this.pipeline = pipeline;
+        this.applied = applied;
+        this.opener = opener;
+        this.deadLetters = deadLetters;
+        this.failures = failures;
+        this.places = places;
+    }
+
+    /**
+     * Stores a message whose original is gone, and returns the offset to {@link #adopt} as soon as the entry has settled. That is its
+     * own if possible, else another that retention has passed. MESSAGE_GONE if there is none.
+     */
+    public Decision<Long> enclose(AdoptRequest request, ByteBuffer batch, long version, long nowMs) {
+        return ofGroup(request, version, nowMs, DONE, (group, time) -> {
+            long start = applied.head.logStart();
+            long first = request.getOffset() >= 0 ? request.getOffset() : request.getIdLow();
+            for (int i = 0; i < Math.min(start, MAX_PROBES); i++) {
+                long offset = Math.floorMod(first + i, start);
+                if (group.outstanding().within(offset, offset + 1).isEmpty()
+                        && !deadLetters.hasLetter(group, offset)
+                        && enclosing.add(new Slot(group.number(), offset))) {
+                    ProposedEntry entry =
+                            pipeline.append(new Enclose(group.number(), offset, batch), batch.remaining(), time);
+                    entry.whenSettled(outcome -> enclosing.remove(new Slot(group.number(), offset)));
+                    return new Decision.Await<>(entry, offset);
+                }
+            }
+            return new Decision.Refused<>(ErrorCode.MESSAGE_GONE, "its topic does not hold the original", 0);
+        });
+    }
+
+    /**
+     * Returns false if nothing had to be done. OFFSET_OUT_OF_RANGE if the message is not stored.
+     *
+     * @param enclosed whether the offset comes from {@link #enclose}
+     */
+    public Decision<Boolean> adopt(AdoptRequest request, boolean enclosed, long version, long nowMs) {
+        return ofGroup(request, version, nowMs, false, (group, time) -> {
+            long offset = request.getOffset();
+            Kept place = place(group, offset, enclosed);
+            if (place == null) {
+                return new Decision.Refused<>(
+                        ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + offset + " is not retained", 0);
+            }
+            if (!request.getDead() && position(group) < 0) {
+                long start = pipeline.view().head.logStart();
+                pipeline.append(
+                        new CommitOffset(
+                                group.number(), group.committedOrNothing().at(start)),
+                        time);
+            }
+            if (request.getDead() ? deadLetters.hasLetter(group, offset) : comesAnyway(group, offset)) {
+                return pipeline.afterAll(false);
+            }
+            // A classic consumer has its own limit, and was promised this attempt.
+            int most = request.getDead()
+                    ? Integer.MAX_VALUE
+                    : failures.settingsOf(group).maxAttempts() - 1;
+            int attempts = Math.max(0, Math.min(most, request.getAttempts()));
+            return new Decision.Await<>(
+                    pipeline.append(new Adopt(group.number(), id(request), place, attempts, request.getDead()), time),
+                    true);
+        });
+    }
+
+    /** Moves a position among copies or dead letters forward. {@code name} is the group's, or that of a reader of its letters. */
+    public Decision<Boolean> advance(String name, long offset, long version, long nowMs) {
+        Decision.Refused<Boolean> refused = pipeline.refused();
+        if (refused != null) {
+            return refused;
+        }
+        long time = pipeline.time(nowMs);
+        // A reader is deleted if the partition does not know the group whose letters it reads.
+        ConsumerGroup group = opener.findOrOpen(DeadLetterNames.readerOf(name), version, time) == null
+                ? null
+                : opener.findOrOpen(name, version, time);
+        if (group == null) {
+            return opener.tooManyGroups();
+        }
+        CommittedOffset before = group.committedOrNothing();
+        if (before.offset() < offset) {
+            // With the classic epoch, a restore rewinds it to before the backup of the originals.
+            CommittedOffset after = DeadLetterNames.isReader(name)
+                    ? before.at(offset)
+                    : ClassicQueue.of(before).at(offset).stored();
+            pipeline.append(new CommitOffset(group.number(), after), time);
+        }
+        return pipeline.afterAll(true);
+    }
+
+    private <A> Decision<A> ofGroup(
+            AdoptRequest request,
+            long version,
+            long nowMs,
+            A ifRepeated,
+            BiFunction<ConsumerGroup, Long, Decision<A>> decide) {
+        Decision.Refused<A> refused = Checks.first(pipeline.refused(), Checks.group(request.getGroup()));
+        if (refused != null) {
+            return refused;
+        }
+        if (pipeline.view().redeliveries.contains(id(request))) {
+            return pipeline.afterAll(ifRepeated);
+        }
+        long time = pipeline.time(nowMs);
+        ConsumerGroup group = opener.findOrOpen(request.getGroup(), version, time);
+        if (group == null) {
+            return opener.tooManyGroups();
+        }
+        if (request.getDead() && !deadLetters.hasRoom(group, 1)) {
+            return TakeoverDecider.noRoom(group);
+        }
+        if (!request.getDead()
+                && group.outstanding().residentRuns() >= pipeline.limits().maxOutstandingRuns() / 2) {
+            return new Decision.Refused<>(
+                    ErrorCode.BUSY, "group " + group.name() + " has too many messages outstanding", RETRY_MS);
+        }
+        return decide.apply(group, time);
+    }
+
+    private @Nullable Kept place(ConsumerGroup group, long offset, boolean enclosed) {
+        if (enclosed) {
+            ConsumerGroup stored = applied.groups.find(group.number(), applied.head.logStart());
+            return stored == null || group.kept(offset) == null ? null : stored.kept(offset);
+        }
+        boolean retained = offset >= pipeline.view().head.logStart() && offset < applied.head.endOffset();
+        return retained
+                ? places.places(group, offset, offset + 1).stream().findFirst().orElse(null)
+                : null;
+    }
+
+    private boolean comesAnyway(ConsumerGroup group, long offset) {
+        return offset >= Math.max(position(group), pipeline.view().head.logStart())
+                || !group.outstanding().within(offset, offset + 1).isEmpty();
+    }
+
+    private static long position(ConsumerGroup group) {
+        return group.cursor() == ConsumerGroup.NOT_STARTED
+                ? group.committedOrNothing().offset()
+                : group.cursor();
+    }
+
+    private static RedeliveryId id(AdoptRequest request) {
+        return new RedeliveryId(request.getIdHigh(), request.getIdLow());
+    }
+}

@@ -1,0 +1,95 @@
+package io.raftmq.broker.takeover;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.runtime.LeaderContext;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.DeadLetterInfo;
+import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The failed messages of one group in one partition that have yet to be transferred. The position among them is stored in that
+ * partition after each transfer, so the next leader repeats at most one.
+ */
+record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime partition) {
+    private static final int FETCH_BYTES = 64 << 10;
+
+    enum Kind {
+        /** Due copies in the retry topic. The position is the group's committed offset, from which classic consumers would go on. */
+        RETRY_COPIES,
+        /** Copies in the dead-letter topic. */
+        DEAD_COPIES,
+        /** Dead letters in a partition of a subscribed topic. */
+        DEAD_LETTERS
+    }
+
+    /** Transfers the next ones; false if there were none. Blocks. */
+    boolean transfer(NodeCalls calls, Transfers transfers) {
+        long from = NodeCalls.onLeader(partition, leader -> next(leader, calls.image()));
+        if (from < 0) {
+            return false;
+        }
+        advance(from); // if no position can be stored, every round would repeat the transfer
+        Response<FetchResponse> read =
+                calls.fetch(partition.id(), kind == Kind.DEAD_LETTERS ? group.name() : "", from, FETCH_BYTES);
+        List<StoredRecord> records = Copies.decode(read.header().getBatchesList(), read.payload());
+        for (int i = 0; i < records.size(); i++) {
+            StoredRecord record = records.get(i);
+            if (kind == Kind.DEAD_LETTERS) {
+                DeadLetterInfo letter = read.header().getDeadLetters(i);
+                transfers.mirror(group, topic, partition.id(), letter, record.message());
+                advance(letter.getNumber() + 1);
+            } else if (record.offset() >= from) {
+                transfers.adopt(group, partition.id(), record, kind == Kind.DEAD_COPIES);
+                advance(record.offset() + 1);
+            }
+        }
+        advance(read.header().getNextOffset());
+        return !records.isEmpty();
+    }
+
+    /** -1 if there is nothing to do. */
+    private long next(LeaderContext leader, MetadataImage image) {
+        if (!leader.isRidOfDeleted(group.name(), image)) {
+            return -1;
+        }
+        PartitionMachine machine = leader.machine();
+        CommittedOffset stored = machine.groups().committed(positionName());
+        boolean letters = kind == Kind.DEAD_LETTERS;
+        long next = Math.max(stored == null ? 0 : stored.offset(), letters ? 0 : machine.logStartOffset());
+        return next < (letters ? machine.deadLetters().end(group.name()) : machine.endOffset()) ? next : -1;
+    }
+
+    private void advance(long to) {
+        CompletableFuture<Boolean> stored = new CompletableFuture<>();
+        partition.whileLeading(leader -> {
+            Decision<Boolean> decision =
+                    leader.leader().adoption().advance(positionName(), to, group.firstVersion(), leader.nowMs());
+            if (decision instanceof Decision.Await<Boolean> await) {
+                await.entry().whenSettled(outcome -> stored.complete(outcome == Outcome.APPLIED));
+            } else {
+                stored.complete(decision instanceof Decision.Done);
+            }
+        });
+        if (!NodeCalls.await(stored)) {
+            throw new CallFailedException(ErrorCode.BUSY, "the position could not be stored");
+        }
+    }
+
+    /** Readers of dead letters take leases, so the committed offset of the group as a reader of its own is free for this. */
+    private String positionName() {
+        return kind == Kind.RETRY_COPIES ? group.name() : DeadLetterNames.of(group.name(), group.name());
+    }
+}

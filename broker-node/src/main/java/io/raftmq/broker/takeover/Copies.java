@@ -1,0 +1,70 @@
+package io.raftmq.broker.takeover;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.raftmq.broker.gateway.common.MessageIds;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.proto.BatchRef;
+import io.raftmq.store.GroupId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and builds the copies of failed messages. */
+final class Copies {
+
+    private Copies() {}
+
+    static List<StoredRecord> decode(List<BatchRef> batches, ByteBuffer payload) {
+        List<StoredRecord> records = new ArrayList<>();
+        StoredRecord.decode(batches, payload, records::add);
+        return records;
+    }
+
+    static ByteBuffer batchOf(MessageRecord message) {
+        RecordBatchBuilder builder =
+                new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT, RecordBatchBuilder.sizeOf(message));
+        builder.append(message);
+        ByteBuf batch = builder.build(BatchHeader.CODEC_NONE);
+        try {
+            return ByteBuffer.wrap(ByteBufUtil.getBytes(batch));
+        } finally {
+            batch.release();
+        }
+    }
+
+    /** The message with other properties, and without a delay, a transaction or a time to live. */
+    static MessageRecord plain(
+            MessageRecord message, @Nullable String uniqueId, Map<String, String> properties, int failures) {
+        return new MessageRecord(
+                0,
+                message.bornMs(),
+                message.body(),
+                message.tag(),
+                message.keys(),
+                message.messageGroup(),
+                uniqueId,
+                properties,
+                message.flag(),
+                message.bornHost(),
+                MessageRecord.UNSET,
+                0,
+                0,
+                null,
+                failures,
+                MessageRecord.UNSET);
+    }
+
+    /** The message id that RocketMQ clients see. */
+    static String uniqueKey(GroupId partition, long offset, MessageRecord message) {
+        return Objects.requireNonNullElse(
+                message.uniqueId(), MessageIds.ofPlace(partition.topicUid(), partition.partition(), offset));
+    }
+}

@@ -1,0 +1,120 @@
+package io.raftmq.broker.takeover;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.broker.gateway.remoting.codec.OffsetId;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.FindMessagesRequest;
+import io.raftmq.client.wire.proto.FindMessagesResponse;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
+import io.raftmq.client.wire.proto.ListOffsetsResponse;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.store.GroupId;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the message that a copy in a retry or dead-letter topic was made from. */
+final class Origins {
+    private static final int ID_DIGITS = 16;
+    private static final int MAX_MATCHES = 16;
+
+    private final NodeCalls calls;
+
+    /**
+     * @param offset -1 if it is not known
+     * @param stored whether the original is still there
+     */
+    record Origin(GroupId partition, long offset, boolean stored) {}
+
+    Origins(NodeCalls calls) {
+        this.calls = calls;
+    }
+
+    /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */
+    Origin find(Topic topic, MessageRecord copy) {
+        OffsetId id = offsetId(topic, copy);
+        GroupId named = new GroupId(topic.uid(), id == null ? 0 : id.partition());
+        if (id != null) {
+            ListOffsetsResponse bounds = bounds(named);
+            long offset = id.position(bounds.getEndOffset());
+            if (offset >= bounds.getLogStartOffset()) {
+                Response<FetchResponse> read = calls.fetch(named, "", offset, 1);
+                if (Copies.decode(read.header().getBatchesList(), read.payload()).stream()
+                        .anyMatch(stored -> stored.offset() == offset && isOriginal(named, stored, copy))) {
+                    return new Origin(named, offset, true);
+                }
+            } else if (offset >= 0) {
+                return new Origin(named, offset, false);
+            }
+        }
+        List<GroupId> all = IntStream.range(0, topic.partitions())
+                .mapToObj(number -> new GroupId(topic.uid(), number))
+                .toList();
+        return all.stream()
+                .flatMap(partition -> search(partition, copy).stream())
+                .findFirst()
+                .orElseGet(() -> new Origin(
+                        all.stream()
+                                .filter(partition -> bounds(partition).getLogStartOffset() > 0)
+                                .findFirst()
+                                .orElse(named),
+                        -1,
+                        false));
+    }
+
+    private static @Nullable OffsetId offsetId(Topic topic, MessageRecord copy) {
+        String text = copy.properties().getOrDefault(MessageFields.ORIGIN_MESSAGE_ID, "");
+        OffsetId id = MessageFields.placeOfUniqueKey(Objects.requireNonNullElse(copy.uniqueId(), ""), topic.uid());
+        if (id == null && text.length() >= ID_DIGITS && text.chars().allMatch(HexFormat::isHexDigit)) {
+            id = OffsetId.unpack(HexFormat.fromHexDigitsToLong(text, text.length() - ID_DIGITS, text.length()));
+        }
+        return id != null && !id.held() && id.mayBeOf(topic.uid()) && id.partition() < topic.partitions() ? id : null;
+    }
+
+    private Optional<Origin> search(GroupId partition, MessageRecord copy) {
+        if (copy.uniqueId() == null) {
+            return Optional.empty();
+        }
+        FindMessagesRequest.Builder request = FindMessagesRequest.newBuilder()
+                .setTopicUid(partition.topicUid())
+                .setPartition(partition.partition())
+                .setUniqueId(copy.uniqueId())
+                .setMaxMessages(MAX_MATCHES);
+        while (true) {
+            Response<FindMessagesResponse> page =
+                    calls.call(Request.of(ApiKey.FIND_MESSAGES, request.build(), FindMessagesResponse.parser()));
+            Optional<Origin> found = Copies.decode(page.header().getBatchesList(), page.payload()).stream()
+                    .filter(stored -> isOriginal(partition, stored, copy))
+                    .map(stored -> new Origin(partition, stored.offset(), true))
+                    .findFirst();
+            if (found.isPresent() || page.header().getDone()) {
+                return found;
+            }
+            request.setFromOffset(page.header().getNextOffset());
+        }
+    }
+
+    private static boolean isOriginal(GroupId partition, StoredRecord stored, MessageRecord copy) {
+        return Copies.uniqueKey(partition, stored.offset(), stored.message()).equals(copy.uniqueId())
+                && Arrays.equals(stored.message().body(), copy.body());
+    }
+
+    private ListOffsetsResponse bounds(GroupId partition) {
+        ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
+                .setTopicUid(partition.topicUid())
+                .setPartition(partition.partition())
+                .setLatest(true)
+                .build();
+        return calls.call(Request.of(ApiKey.LIST_OFFSETS, request, ListOffsetsResponse.parser()))
+                .header();
+    }
+}

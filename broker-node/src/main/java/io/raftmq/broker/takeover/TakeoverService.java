@@ -1,0 +1,142 @@
+package io.raftmq.broker.takeover;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.PersistentMap;
+import io.raftmq.store.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, in the partitions that this node
+ * leads. Its thread exists only while there are such groups.
+ */
+public final class TakeoverService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeoverService.class);
+    private static final long ROUND_MS = 500;
+
+    private final Partitions partitions;
+    private final NodeCalls calls;
+    private final Transfers transfers;
+    private final HiddenRefusals refusals;
+    private final ExecutorService worker = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            new DefaultThreadFactory("takeover", true),
+            new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledFuture<?> ticks;
+
+    private PersistentMap<String, ConsumerGroup> scanned = PersistentMap.empty();
+    private volatile List<ConsumerGroup> groups = List.of();
+
+    public TakeoverService(GatewayServices node, Partitions partitions, ScheduledExecutorService timer) {
+        this.partitions = partitions;
+        this.calls = new NodeCalls(node);
+        this.refusals = node.refusals();
+        this.transfers = new Transfers(calls, refusals);
+        this.ticks = timer.scheduleWithFixedDelay(this::tick, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        MetadataImage image = calls.image();
+        if (image.groups() != scanned) {
+            scanned = image.groups();
+            groups = scanned.values().stream().filter(ConsumerGroup::takenOver).toList();
+        }
+        if (!groups.isEmpty()) {
+            worker.execute(this::work);
+        }
+    }
+
+    private void work() {
+        boolean more = true;
+        while (more) {
+            more = false;
+            for (ConsumerGroup group : groups) {
+                for (Backlog backlog : backlogs(group)) {
+                    more |= !worker.isShutdown() && transfer(backlog);
+                }
+            }
+        }
+    }
+
+    private boolean transfer(Backlog backlog) {
+        try {
+            return backlog.transfer(calls, transfers);
+        } catch (RuntimeException e) {
+            LOG.debug(
+                    "group {}: a transfer from topic {} failed",
+                    backlog.group().name(),
+                    backlog.topic().name(),
+                    e);
+            if (!worker.isShutdown() && backlog.partition().status().leads()) {
+                refusals.report(
+                        new Refusal(
+                                Refusal.Kind.UNAVAILABLE,
+                                "rocketmq",
+                                backlog.group().name(),
+                                backlog.topic().name(),
+                                "",
+                                "retries or dead letters wait to be passed between classic and other consumers: "
+                                        + Futures.cause(e),
+                                "The node keeps trying. If this lasts, check that the group is consuming, and run raftmq doctor."));
+            }
+            return false;
+        }
+    }
+
+    private List<Backlog> backlogs(ConsumerGroup group) {
+        List<Backlog> backlogs = new ArrayList<>();
+        String retries = SystemTopic.RETRY.of(group.name());
+        String deadLetters = SystemTopic.DEAD.of(group.name());
+        if (!group.classic()
+                && group.mode() != GroupMode.BROADCAST
+                && !group.subscriptions().containsKey(retries)) {
+            addLed(Backlog.Kind.RETRY_COPIES, group, retries, backlogs);
+        }
+        addLed(Backlog.Kind.DEAD_COPIES, group, deadLetters, backlogs);
+        for (String topic : group.subscriptions().keySet()) {
+            if (!topic.equals(deadLetters)) {
+                addLed(Backlog.Kind.DEAD_LETTERS, group, topic, backlogs);
+            }
+        }
+        return backlogs;
+    }
+
+    private void addLed(Backlog.Kind kind, ConsumerGroup group, String topicName, List<Backlog> to) {
+        calls.image().topic(topicName).ifPresent(topic -> {
+            for (int number = 0; number < topic.partitions(); number++) {
+                PartitionRuntime partition = partitions.get(new GroupId(topic.uid(), number));
+                if (partition != null && partition.status().servingTerm() > 0) {
+                    to.add(new Backlog(kind, group, topic, partition));
+                }
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        ticks.cancel(false);
+        worker.shutdownNow();
+    }
+}

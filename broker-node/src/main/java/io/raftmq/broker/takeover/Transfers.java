@@ -1,0 +1,117 @@
+package io.raftmq.broker.takeover;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.AdoptRequest;
+import io.raftmq.client.wire.proto.AdoptResponse;
+import io.raftmq.client.wire.proto.DeadLetterInfo;
+import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
+import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.store.GroupId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Moves one failed message between a group's retry or dead-letter topic and the partition of its original. Blocks. */
+final class Transfers {
+    private final NodeCalls calls;
+    private final Origins origins;
+    private final HiddenRefusals refusals;
+
+    Transfers(NodeCalls calls, HiddenRefusals refusals) {
+        this.calls = calls;
+        this.origins = new Origins(calls);
+        this.refusals = refusals;
+    }
+
+    /** Makes a copy a retry or dead letter of its original's partition. One that has no place there ends in the dead-letter topic. */
+    void adopt(ConsumerGroup group, GroupId from, StoredRecord stored, boolean dead) {
+        MessageRecord copy = stored.message();
+        if (dead && copy.properties().containsKey(MessageFields.MIRRORED)) {
+            return;
+        }
+        String topic = TopicNames.toNative(copy.properties().getOrDefault(MessageFields.RETRY_TOPIC, ""));
+        MessageRecord plain = Copies.plain(copy, copy.uniqueId(), copy.properties(), copy.reconsumeTimes());
+        AdoptRequest.Builder request = AdoptRequest.newBuilder()
+                .setGroup(group.name())
+                .setAttempts(copy.reconsumeTimes())
+                .setDead(dead)
+                .setIdHigh(from.topicUid() << Short.SIZE | from.partition())
+                .setIdLow(stored.offset());
+        try {
+            Origins.Origin origin = origins.find(
+                    calls.image()
+                            .topic(topic)
+                            .orElseThrow(
+                                    () -> new CallFailedException(ErrorCode.MESSAGE_GONE, "its topic does not exist")),
+                    copy);
+            request.setTopicUid(origin.partition().topicUid())
+                    .setPartition(origin.partition().partition())
+                    .setOffset(origin.offset());
+            Request<AdoptResponse> adopt = Request.of(ApiKey.ADOPT, request.build(), AdoptResponse.parser());
+            calls.call(origin.stored() ? adopt : adopt.withPayload(Copies.batchOf(plain)));
+        } catch (RuntimeException e) {
+            if (Futures.code(e) != ErrorCode.MESSAGE_GONE) {
+                throw e;
+            }
+            String deadLetters = SystemTopic.DEAD.of(group.name());
+            if (!dead) {
+                calls.append(deadLetters, plain);
+            }
+            refusals.report(new Refusal(
+                    Refusal.Kind.RETRY,
+                    "rocketmq",
+                    group.name(),
+                    topic,
+                    "",
+                    "message " + copy.uniqueId()
+                            + ", which a classic consumer sent back, cannot be passed to other consumers: "
+                            + Futures.cause(e).getMessage(),
+                    "It is kept in topic " + deadLetters + ", which any consumer can read."));
+        }
+    }
+
+    /** Copies a dead letter to the group's dead-letter topic; or moves it to the retry topic, if it only could not be read by offset. */
+    void mirror(ConsumerGroup group, Topic topic, GroupId from, DeadLetterInfo letter, MessageRecord message) {
+        if (letter.getNote().equals(DeadLetter.NOTE_ADOPTED)) {
+            return;
+        }
+        String retries = SystemTopic.RETRY.of(group.name());
+        boolean retry = letter.getNote().equals(DeadLetter.NOTE_UNREACHABLE)
+                && group.subscriptions().containsKey(retries);
+        Map<String, String> properties = new LinkedHashMap<>(message.properties());
+        properties.put(MessageFields.RETRY_TOPIC, TopicNames.toClient(topic.name()));
+        MessageFields.suspendDedupeKey(properties);
+        if (!retry) {
+            properties.put(MessageFields.MIRRORED, "true");
+        }
+        calls.append(
+                retry ? retries : SystemTopic.DEAD.of(group.name()),
+                Copies.plain(
+                        message,
+                        Copies.uniqueKey(from, letter.getOffset(), message),
+                        properties,
+                        letter.getAttempts()));
+        if (retry) {
+            TakeDeadLettersRequest delete = TakeDeadLettersRequest.newBuilder()
+                    .setGroup(group.name())
+                    .setTopicUid(from.topicUid())
+                    .setPartition(from.partition())
+                    .addNumbers(letter.getNumber())
+                    .build();
+            calls.call(Request.of(ApiKey.DELETE_DEAD_LETTERS, delete, TakeDeadLettersResponse.parser()));
+        }
+    }
+}
