@@ -1,6 +1,5 @@
 package io.raftmq.client;
 
-import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * asked for each message, and a text that nobody read took a quarter of a sender's time.
  */
 final class Checks {
-    private static final int MAX_NAME = SystemTopic.MAX_NAME_CHARS;
+    private static final int MAX_NAME = 127;
     private static final long SECONDS_TO_YEAR_10000 = 253_402_300_800L;
 
     /** Messages mostly name the topic of the one before. Unguarded: whatever a thread finds here has passed. */
@@ -123,18 +122,21 @@ final class Checks {
 
     /** A topic, or a group's dead letters in one: {@code %DLQ%GROUP/TOPIC}. */
     static void topicOrDeadLetters(String value) {
-        if (SystemTopic.isNarrowed(notNull(value, "topic"))) {
-            name(SystemTopic.DLQ.group(value), "group");
+        int between = notNull(value, "topic").startsWith("%") ? value.indexOf('/') : -1;
+        if (between >= 0) {
+            name(withoutPrefix(value.substring(0, between)), "group");
         }
-        topic(SystemTopic.topicOf(value));
+        topic(value.substring(between + 1));
     }
 
     /** A topic's name, which may be derived from the longest group name. */
     static void topic(String value) {
-        String group = notNull(value, "topic").length() > MAX_NAME && !SystemTopic.isNarrowed(value)
-                ? SystemTopic.groupOf(value)
-                : null;
-        name(group == null ? value : group, "topic");
+        name(notNull(value, "topic").length() > MAX_NAME ? withoutPrefix(value) : value, "topic");
+    }
+
+    /** Which prefixes exist is for the brokers to check. */
+    private static String withoutPrefix(String name) {
+        return name.replaceFirst("^%[A-Z]{1,8}%", "");
     }
 
     static void utf8AtMost(String value, int bytes, String name) {

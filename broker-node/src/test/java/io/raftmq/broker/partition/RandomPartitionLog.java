@@ -18,6 +18,7 @@ import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
+import io.raftmq.client.wire.proto.AdoptRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimAction;
@@ -141,6 +142,8 @@ final class RandomPartitionLog {
             useClassicQueue();
         } else if (choice < 830) {
             addOwnersDeadLetter();
+        } else if (choice < 850) {
+            takeOver();
         } else {
             commit(1 + random.nextInt(4));
         }
@@ -308,6 +311,39 @@ final class RandomPartitionLog {
                 .setOffset(offset())
                 .build();
         p.leader.classic().decide(request, 0, new ClassicDecider.Now(p.now, p.now));
+    }
+
+    /** Group b also has classic consumers, and gets copies back from them. */
+    private void takeOver() {
+        AdoptRequest.Builder copy = AdoptRequest.newBuilder()
+                .setGroup("b")
+                .setOffset(offset())
+                .setAttempts(1)
+                .setDead(random.nextInt(3) == 0)
+                .setIdLow(random.nextLong());
+        switch (random.nextInt(4)) {
+            case 0 -> p.leader.adoption().adopt(copy.build(), false, 0, p.now);
+            case 1 -> {
+                if (p.leader
+                                .adoption()
+                                .enclose(copy.build(), TestBatches.plain(1).bytes(), 0, p.now)
+                        instanceof Decision.Await<Long> stored) {
+                    commit(Integer.MAX_VALUE);
+                    p.leader.adoption().adopt(copy.setOffset(stored.answer()).build(), true, 0, p.now);
+                }
+            }
+            default ->
+                p.leader
+                        .classic()
+                        .decide(
+                                ClassicQueueRequest.newBuilder()
+                                        .setGroup("b")
+                                        .setAction(ClassicAction.CLASSIC_OVERWRITE)
+                                        .setOffset(offset())
+                                        .build(),
+                                Math.max(0, p.leader.subscriptionVersion("b")),
+                                new ClassicDecider.Now(p.now, p.now));
+        }
     }
 
     private void addOwnersDeadLetter() {

@@ -3,7 +3,6 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.filter.SubscriptionCheck;
-
 import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.request.common.ApiHandler;

@@ -19,7 +19,11 @@ public final class Sources {
             return "";
         }
         String group = SystemTopic.DLQ.group(name);
-        return image.group(group).filter(ConsumerGroup::classic).isPresent() ? "" : group;
+        return image.group(group)
+                        .filter(known -> known.classic() && !known.takenOver())
+                        .isPresent()
+                ? ""
+                : group;
     }
 
     /** The name in a subscription. */
