@@ -24,10 +24,12 @@ import io.raftmq.client.wire.proto.RaftmqGateway;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqRecovery;
+import io.raftmq.client.wire.proto.RaftmqRefusals;
 import io.raftmq.client.wire.proto.RaftmqRetry;
 import io.raftmq.client.wire.proto.RaftmqScrub;
 import io.raftmq.client.wire.proto.RaftmqStats;
 import io.raftmq.client.wire.proto.RaftmqStory;
+import io.raftmq.client.wire.proto.RaftmqTakeover;
 import io.raftmq.client.wire.proto.RaftmqTx;
 import io.raftmq.client.wire.proto.RaftmqUsage;
 import io.raftmq.meta.proto.RaftmqMeta;
@@ -71,6 +73,8 @@ final class ProtobufSamples {
                         RaftmqGateway.getDescriptor(),
                         RaftmqStats.getDescriptor(),
                         RaftmqStory.getDescriptor(),
+                        RaftmqRefusals.getDescriptor(),
+                        RaftmqTakeover.getDescriptor(),
                         RaftmqTx.getDescriptor(),
                         RaftmqUsage.getDescriptor(),
                         RaftmqAudit.getDescriptor(),

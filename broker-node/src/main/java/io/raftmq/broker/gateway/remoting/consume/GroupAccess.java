@@ -4,6 +4,7 @@ import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -29,9 +30,10 @@ final class GroupAccess {
         ConsumerGroup known = exchange.image().groups().get(group);
         if (known != null && !known.classic()) {
             throw new RefusedException(
-                    ResponseCode.NO_PERMISSION,
-                    "group " + group + " is used by native, gRPC or HTTP consumers: "
-                            + advice(known, exchange.image()));
+                            ResponseCode.NO_PERMISSION,
+                            "group " + group + " is used by native, gRPC or HTTP consumers: "
+                                    + advice(known, exchange.image()))
+                    .as(Refusal.Kind.GROUP_MODE);
         }
         return group;
     }
