@@ -8,6 +8,7 @@ import io.raftmq.broker.gateway.remoting.codec.OffsetId;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
@@ -225,6 +226,10 @@ class GroupTakeoverTest {
             }
         }
         assertThat(received).hasSize(3);
+        assertThat(client.admin().groupLedger(name).isBalanced()).isTrue();
+        Nodes.await(
+                "the dead letter is counted once",
+                () -> client.admin().groupLedger(name).counts().of(GroupLedger.Part.DEAD_LETTERED) == 1);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.raftmq.broker.host;
 
 import io.raftmq.broker.cluster.PartitionReports;
-import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Partitions;
@@ -129,7 +128,9 @@ final class LeaderDuties {
             RaftGroup group = runtime.group();
             if (topic != null && group != null) {
                 runtime.applyRetention(
-                        retentions.of(topic), Subscribers.of(image, runtime.id().topicUid()), () -> Audience.firstVersions(image.groups().values(), topic.name()));
+                        retentions.of(topic),
+                        Subscribers.of(image, runtime.id().topicUid()),
+                        () -> Audience.firstVersions(image.groups().values(), topic.name()));
             }
         }
     }

@@ -88,8 +88,7 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
         }
     }
 
-    /** Readers of dead letters take leases, so the committed offset of the group as a reader of its own is free for this. */
     private String positionName() {
-        return kind == Kind.RETRY_COPIES ? group.name() : DeadLetterNames.of(group.name(), group.name());
+        return kind == Kind.RETRY_COPIES ? group.name() : DeadLetterNames.ofMirror(group.name());
     }
 }

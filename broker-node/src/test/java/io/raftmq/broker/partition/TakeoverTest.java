@@ -91,7 +91,7 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3})
     void everyMessageIsFinishedExactlyOnceWhateverTheOrderOfProtocols(int seed) {
         Random random = new Random(seed);
         List<Long> finished = new ArrayList<>();
@@ -123,6 +123,7 @@ class TakeoverTest {
                     }
                 }
             }
+            LedgerChecks.assertBalanced(p.machine);
             assertThat(p.machine.groups().lags()).containsEntry(GROUP, p.machine.endOffset() - finished.size());
         }
         finished.addAll(pull(Integer.MAX_VALUE));

@@ -236,7 +236,7 @@ final class Membership {
                 asked, answer -> scheduleBeat(Math.max(LEAST_BEAT_MS, answer.getSessionMs() / 3), stay), failure -> {
                     if (isStandby(failure)) {
                         threads.after(Duration.ofMillis(failure.retryAfterMs()), () -> beat(everyMs, stay));
-} else                     if (failure.code() != FailureCode.CLOSED && ended != null && !isOver(stay)) {
+                    } else if (failure.code() != FailureCode.CLOSED && ended != null && !isOver(stay)) {
                         scheduleBeat(everyMs, stay);
                     } else if (failure.code() != FailureCode.CLOSED && !isOver(stay)) {
                         LOG.warn(

@@ -33,7 +33,8 @@ public record ConsumerGroup(
         SortedMap<String, TopicSeen> seen,
         String copyOf,
         boolean classic,
-        SubscriptionSets storedSets, boolean takenOver) {
+        SubscriptionSets storedSets,
+        boolean takenOver) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
@@ -52,7 +53,18 @@ public record ConsumerGroup(
             SortedMap<String, TopicSeen> seen,
             String copyOf,
             boolean classic) {
-        this(name, mode, firstVersion, version, revision, subscriptions, seen, copyOf, classic, SubscriptionSets.NONE, false);
+        this(
+                name,
+                mode,
+                firstVersion,
+                version,
+                revision,
+                subscriptions,
+                seen,
+                copyOf,
+                classic,
+                SubscriptionSets.NONE,
+                false);
     }
 
     /** A group that is not an unused copy. */
@@ -102,7 +114,8 @@ public record ConsumerGroup(
                 seen(newSubscriptions, now),
                 copyOf,
                 classic,
-                implied ? SubscriptionSets.NONE : sets, takenOver);
+                implied ? SubscriptionSets.NONE : sets,
+                takenOver);
     }
 
     /** About what the subscriptions take in memory, in characters. */
@@ -141,7 +154,8 @@ public record ConsumerGroup(
                         seen(subscriptions, now),
                         copyOf,
                         classic,
-                        storedSets, takenOver);
+                        storedSets,
+                        takenOver);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -170,7 +184,8 @@ public record ConsumerGroup(
                 seen(newSubscriptions, now),
                 copyOf,
                 classic,
-                storedSets, takenOver);
+                storedSets,
+                takenOver);
     }
 
     /** The group once a member has joined it. */
@@ -178,12 +193,32 @@ public record ConsumerGroup(
         return copyOf.isEmpty()
                 ? this
                 : new ConsumerGroup(
-                        name, mode, firstVersion, version, revision, subscriptions, seen, "", classic, storedSets, takenOver);
+                        name,
+                        mode,
+                        firstVersion,
+                        version,
+                        revision,
+                        subscriptions,
+                        seen,
+                        "",
+                        classic,
+                        storedSets,
+                        takenOver);
     }
 
     /** The same as a classic group in that mode. */
     public ConsumerGroup asClassic(GroupMode newMode) {
         return new ConsumerGroup(
-                name, newMode, firstVersion, version, revision, subscriptions, seen, copyOf, true, storedSets, takenOver);
+                name,
+                newMode,
+                firstVersion,
+                version,
+                revision,
+                subscriptions,
+                seen,
+                copyOf,
+                true,
+                storedSets,
+                takenOver);
     }
 }

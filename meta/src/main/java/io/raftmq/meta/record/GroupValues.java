@@ -102,6 +102,7 @@ public final class GroupValues {
                 seen,
                 value.getCopyOf(),
                 value.getClassic(),
-sets(value.getSets()),                value.getTakenOver());
+                sets(value.getSets()),
+                value.getTakenOver());
     }
 }

@@ -71,7 +71,8 @@ final class GroupCopyRules {
                 seen,
                 stored ? mark : "",
                 source.classic(),
-                source.storedSets().copiedAt(version), false);
+                source.storedSets().copiedAt(version),
+                false);
         GroupRules.checkRoom(made, image);
         List<MetaRecord> records = new ArrayList<>(List.of(GroupRules.subscribed(made)));
         GroupSettings settings = image.groupSettings().get(source.name());

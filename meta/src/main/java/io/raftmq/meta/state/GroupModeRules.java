@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.SubscriptionSets;
-import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.ClassicMembers;
@@ -10,6 +8,8 @@ import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.SubscriptionSets;
+import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.model.TopicSeen;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.SortedMap;
@@ -77,19 +77,19 @@ final class GroupModeRules {
                 seen,
                 "",
                 classic,
-used ? superseded(known) : SubscriptionSets.NONE,
+                used ? superseded(known) : SubscriptionSets.NONE,
                 known.takenOver() || (used && known.classic() != classic));
     }
 
     /** The former members' filters are still awaited for a while, but none of their receives is served any more. */
-private static SubscriptionSets superseded(ConsumerGroup known) {
-String retries = SystemTopic.RETRY.of(known.name());
-SubscriptionSets sets = known.sets();
-for (String filter : sets.filtersOf(retries)) {
-sets = sets.remove(new TopicFilter(retries, filter));
-}
-return sets.supersede(known.version() + 1);
-}
+    private static SubscriptionSets superseded(ConsumerGroup known) {
+        String retries = SystemTopic.RETRY.of(known.name());
+        SubscriptionSets sets = known.sets();
+        for (String filter : sets.filtersOf(retries)) {
+            sets = sets.remove(new TopicFilter(retries, filter));
+        }
+        return sets.supersede(known.version() + 1);
+    }
 
     private static void checkConvertible(ConsumerGroup known, GroupMode mode, boolean classic, MetadataImage image) {
         boolean wasBroadcast = known.mode() == GroupMode.BROADCAST;

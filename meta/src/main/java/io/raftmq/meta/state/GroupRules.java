@@ -63,7 +63,9 @@ final class GroupRules {
                         + " live members, which is the limit; close one or use a second group");
 
         ConsumerGroup known = image.groups().get(name);
-        ConsumerGroup group = known == null ? created(request, wanted, image) : GroupModeRules.admit(known, request, image, memory, now);
+        ConsumerGroup group = known == null
+                ? created(request, wanted, image)
+                : GroupModeRules.admit(known, request, image, memory, now);
         if (known == null) {
             checkRoom(group, image);
         }

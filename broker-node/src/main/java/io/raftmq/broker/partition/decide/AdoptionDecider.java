@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.MessagePlaces;
+import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AdoptRequest;
@@ -36,6 +37,7 @@ public final class AdoptionDecider {
     private final DeadLetterDecider deadLetters;
     private final FailureDecider failures;
     private final MessagePlaces places;
+    private final MessageStories stories;
     private final Set<Slot> enclosing = new HashSet<>();
 
     private record Slot(int group, long offset) {}
@@ -46,7 +48,9 @@ public final class AdoptionDecider {
             GroupOpener opener,
             DeadLetterDecider deadLetters,
             FailureDecider failures,
-            MessagePlaces places) {
+            MessagePlaces places,
+            MessageStories stories) {
+        this.stories = stories;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
@@ -178,8 +182,11 @@ public final class AdoptionDecider {
     }
 
     private boolean comesAnyway(ConsumerGroup group, long offset) {
-        return offset >= Math.max(position(group), pipeline.view().head.logStart())
-                || !group.outstanding().within(offset, offset + 1).isEmpty();
+        boolean reached = offset < pipeline.view().head.logStart()
+                || (group.cursor() == ConsumerGroup.NOT_STARTED
+                        ? offset < position(group)
+                        : stories.isReached(group, offset));
+        return !reached || !group.outstanding().within(offset, offset + 1).isEmpty();
     }
 
     private static long position(ConsumerGroup group) {

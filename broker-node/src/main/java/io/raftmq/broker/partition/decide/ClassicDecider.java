@@ -40,7 +40,12 @@ public final class ClassicDecider {
      */
     public record Now(long groupMs, long leadingMs) {}
 
-    ClassicDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads, TakeoverDecider takeover) {
+    ClassicDecider(
+            Pipeline pipeline,
+            PartitionState applied,
+            GroupOpener opener,
+            OffsetReads reads,
+            TakeoverDecider takeover) {
         this.reads = reads;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -169,7 +174,8 @@ public final class ClassicDecider {
             return;
         }
         ClassicQueue queue = find(fence.getGroup());
-        if (queue.offset() == CommittedOffset.NONE && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
+        if (queue.offset() == CommittedOffset.NONE
+                && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
             long start = pipeline.view().head.logStart();
             store(fence.getGroup(), offset == start ? queue.at(start) : queue.resetTo(start), version, now);
         }

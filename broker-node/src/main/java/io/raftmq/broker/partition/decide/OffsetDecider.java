@@ -37,7 +37,8 @@ final class OffsetDecider {
             QueueIndex queue,
             GroupOpener opener,
             MemberDecider members,
-TakeoverDecider takeover,            DeadLetterDecider deadLetters,
+            TakeoverDecider takeover,
+            DeadLetterDecider deadLetters,
             OffsetReads reads) {
         this.reads = reads;
         this.members = members;
@@ -187,9 +188,9 @@ TakeoverDecider takeover,            DeadLetterDecider deadLetters,
         CommitOffset record = new CommitOffset(group.number(), wanted);
         if (wanted.resets() != committed(name).resets()) {
             reads.forget(name);
-if (version > 0 || group.isCatchingUp()) {
-takeover.beforeReset(group, wanted.offset(), time);
-}
+            if (version > 0 || group.isCatchingUp()) {
+                takeover.beforeReset(group, wanted.offset(), time);
+            }
             return new Decision.Await<>(pipeline.append(record, time), wanted.offset());
         }
         Decision.Refused<Long> refused = takeover.beforeCommit(group, wanted.offset(), time);

@@ -23,9 +23,15 @@ final class OwnerDeadLetterDecider {
     private final PartitionState applied;
     private final GroupOpener opener;
     private final DeadLetterDecider deadLetters;
+    private final TakeoverDecider takeover;
 
     OwnerDeadLetterDecider(
-            Pipeline pipeline, PartitionState applied, GroupOpener opener, DeadLetterDecider deadLetters) {
+            Pipeline pipeline,
+            PartitionState applied,
+            GroupOpener opener,
+            DeadLetterDecider deadLetters,
+            TakeoverDecider takeover) {
+        this.takeover = takeover;
         this.pipeline = pipeline;
         this.applied = applied;
         this.opener = opener;
@@ -53,7 +59,7 @@ final class OwnerDeadLetterDecider {
         if (stored.resets() != request.getResets()) {
             return OffsetDecider.wasReset(group.name());
         }
-        if (group.cursor() != ConsumerGroup.NOT_STARTED && !group.isCatchingUp()) {
+        if (group.cursor() != ConsumerGroup.NOT_STARTED && !takeover.isCatchingUp(group)) {
             return new Decision.Refused<>(
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + group.name() + " consumes in shared mode in this partition",

@@ -122,7 +122,7 @@ public final class PartitionLeader {
         failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         takeover = new TakeoverDecider(
                 pipeline, opener, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
-        adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places);
+        adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places, stories);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
         receive = new ReceiveDecider(
                 pipeline, applied, queue, opener, places, failures, expiry, spills, takeover, warnings);
@@ -136,7 +136,7 @@ public final class PartitionLeader {
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
         claim = new ClaimDecider(pipeline, applied.claims, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
-        ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters);
+        ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters, takeover);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }
 

@@ -1,6 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.format.PartitionRecord.Ack;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
 import io.raftmq.broker.partition.format.TakeoverRecord.ToLeases;
@@ -13,7 +13,9 @@ import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.result.FetchRange;
+import io.raftmq.broker.partition.state.Unfinished;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -84,6 +86,11 @@ final class TakeoverDecider {
             return noRoom(group);
         }
         opener.findOrOpen(name, version, time);
+        long unreached = new Unfinished(pipeline.view(), group).firstUnreached();
+        if (unreached < group.cursor()) {
+            // The table does not list those, so the reader gets everything from there.
+            beforeReset(group, Math.min(unreached, nextUnfinished(group, 0)), time);
+        }
         CommittedOffset before = group.committedOrNothing();
         long offset = group.cursor() == ConsumerGroup.NOT_STARTED ? before.offset() : nextUnfinished(group, 0);
         long resets = before.resets() + (offset == CommittedOffset.NONE ? 0 : 1);
@@ -102,7 +109,7 @@ final class TakeoverDecider {
      */
     <A> Decision.@Nullable Refused<A> beforeCommit(ConsumerGroup group, long offset, long time) {
         long from = group.committedOrNothing().offset();
-        if (!group.isCatchingUp() || offset == from || !allowed.getAsBoolean()) {
+        if (!isCatchingUp(group) || offset == from) {
             return null;
         }
         if (!buryUnreachable(group, time)) {
@@ -115,7 +122,10 @@ final class TakeoverDecider {
         long to = Math.min(offset, group.cursor());
         for (List<Run> read = runs(group, 0, to); !read.isEmpty(); read = runs(group, 0, to)) {
             List<OffsetRange> ranges = read.stream().map(Run::range).toList();
-            pipeline.append(new Ack(group.number(), LeaseDecider.relative(ranges, group.cursor())), time);
+            pipeline.append(
+                    new LedgerRecord.Dismiss(
+                            group.number(), Disposition.COMMITTED, LeaseDecider.relative(ranges, group.cursor())),
+                    time);
         }
         if (to == group.cursor()) {
             pipeline.append(new ToOffsets(group.number()), time);
@@ -130,14 +140,17 @@ final class TakeoverDecider {
         }
     }
 
+    boolean isCatchingUp(ConsumerGroup group) {
+        return group.isCatchingUp() && allowed.getAsBoolean();
+    }
+
     /** What a fetch of the group from that offset may return. */
     FetchRange unfinished(String name, long from) {
         ConsumerGroup group = opener.find(name);
         if (group == null
-                || !group.isCatchingUp()
+                || !isCatchingUp(group)
                 || from >= group.cursor()
-                || from < group.committedOrNothing().offset()
-                || !allowed.getAsBoolean()) {
+                || from < group.committedOrNothing().offset()) {
             return new FetchRange(from, Long.MAX_VALUE);
         }
         long first = nextUnfinished(group, from);

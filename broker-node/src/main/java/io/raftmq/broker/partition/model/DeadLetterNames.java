@@ -18,6 +18,11 @@ public final class DeadLetterNames {
         return queue.isEmpty() ? reader : SystemTopic.DLQ.of(queue, reader);
     }
 
+    /** The reader whose committed offset tells how far a group's dead letters are mirrored. Real readers take leases, and commit none. */
+    public static String ofMirror(String group) {
+        return of(group, group);
+    }
+
     /** Whether it has the form of a reader's name; no request may name such a group itself. */
     public static boolean isReader(String name) {
         return name.indexOf(BETWEEN) >= 0;

@@ -72,12 +72,21 @@ final class DeadLetters {
         }
         changes.lettersCounted(group);
         // A group that reads by offset has no cursor and nothing outstanding. It has letters from feature level 3 on.
-        if (group.cursor() != ConsumerGroup.NOT_STARTED) {
+        if (group.cursor() != ConsumerGroup.NOT_STARTED && !isOwnersLetter(group, dead)) {
             state.ledgers.settle(group, Disposition.DEAD_LETTERED, group.done(dead, at.timeMs(), changes));
             release(group, dead, changes);
         } else {
             state.ledgers.markDead(group, dead);
         }
+    }
+
+    /** An owner that is catching up may give up on a message beyond the cursor, which must not move for that. */
+    private static boolean isOwnersLetter(ConsumerGroup group, List<OffsetRange> dead) {
+        return group.isCatchingUp()
+                && dead.stream()
+                        .allMatch(range -> group.outstanding()
+                                .within(range.first(), range.end(), 1)
+                                .isEmpty());
     }
 
     /** Adds the letter of a message that a classic consumer gave up on. The cursor stays, since it may not have reached it. */
@@ -86,7 +95,15 @@ final class DeadLetters {
         addLetters(group, death, DeadReason.FAILED, DeadLetter.NOTE_ADOPTED, at, changes);
         changes.lettersCounted(group);
         if (!group.outstanding().within(offset, offset + 1).isEmpty()) {
-            group.done(List.of(new OffsetRange(offset, 1)), at.timeMs(), changes);
+            state.ledgers.settle(
+                    group,
+                    Disposition.DEAD_LETTERED,
+                    group.done(List.of(new OffsetRange(offset, 1)), at.timeMs(), changes));
+        } else if (state.ledgers.of(group) != null) {
+            state.ledgers.adoptDead(
+                    group,
+                    offset,
+                    offset < state.head.logStart() || new Unfinished(state, group).unreached(offset, offset + 1) == 0);
         }
         release(group, offset, offset + 1, changes);
     }

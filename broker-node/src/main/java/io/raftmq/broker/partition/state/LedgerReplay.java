@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.RestoreRecord;
+import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
@@ -60,6 +61,13 @@ final class LedgerReplay {
             listOf(r.group()).forEach(group -> r.tallies().forEach(state.ledgers.edit(group)::mark));
         } else if (record instanceof PartitionRecord.StartShared r) {
             listOf(r.group()).forEach(group -> reset(group, r.offset()));
+        } else if (record instanceof TakeoverRecord.ToLeases r) {
+            listOf(r.group()).forEach(group -> state.ledgers.edit(group).clearMarks());
+        } else if (record instanceof TakeoverRecord.ToOffsets r) {
+            // An offset cannot tell of the messages that overtook the cursor, so they come again.
+            listOf(r.group()).stream()
+                    .filter(group -> group.hasOvertaken() || group.outstanding().messages() > 0)
+                    .forEach(group -> reset(group, group.cursor()));
         } else if (record instanceof PartitionRecord.Trim r) {
             trim(r.logStart(), Disposition.DELETED_BY_RETENTION, timeMs);
         } else if (record instanceof LedgerRecord.TrimForSpace r) {

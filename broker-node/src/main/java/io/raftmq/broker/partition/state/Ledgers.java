@@ -71,6 +71,25 @@ public final class Ledgers {
         ledger.clearMarks();
     }
 
+    /** To be called before a message is offered again that a classic consumer sent back and committed. */
+    void reopenCommitted(ConsumerGroup group, long offset) {
+        if (of(group) != null) {
+            edit(group).reopen(offset, Disposition.COMMITTED);
+        }
+    }
+
+    /** Counts the dead letter of a message that a classic consumer gave up on, and that is not outstanding. */
+    void adoptDead(ConsumerGroup group, long offset, boolean finished) {
+        List<OffsetRange> message = List.of(new OffsetRange(offset, 1));
+        if (finished) {
+            reopenCommitted(group, offset);
+            settle(group, Disposition.DEAD_LETTERED, message);
+        } else {
+            markDead(group, message);
+            edit(group).distrustLetters(offset, group.deadLetters().next());
+        }
+    }
+
     /** Writes each changed ledger once, at the end of an entry. */
     void flush(StateWriter out) {
         for (int group : changed) {

@@ -78,6 +78,7 @@ final class TakeoverReplay {
     private void retry(ConsumerGroup group, Adopt record, At at, Changes changes) {
         long offset = record.place().first();
         startCursor(group, at, changes);
+        state.ledgers.reopenCommitted(group, offset);
         story.offeredAgain(group, offset, at, changes);
         keep(group, record.place(), at, changes);
         group.retry(offset, record.attempts(), at.timeMs(), changes);

@@ -60,6 +60,18 @@ public final class Unfinished {
         return unreached(start(), end());
     }
 
+    /** As {@link #position}, but not above the cursor of a priority that has left messages behind the main cursor. */
+    public long firstUnreached() {
+        long first = position();
+        for (int priority = 1; isShared() && priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
+            long own = Math.max(start(), group.cursor(priority));
+            if (PriorityIndex.count(state.overlay, priority, own, first) > 0) {
+                first = own;
+            }
+        }
+        return first;
+    }
+
     /** Those of them in [from, to). A priority's cursor can be ahead of the main cursor or behind it. */
     long unreached(long from, long to) {
         long position = position();

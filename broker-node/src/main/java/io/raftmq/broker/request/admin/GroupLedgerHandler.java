@@ -2,6 +2,8 @@ package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
@@ -47,7 +49,10 @@ final class GroupLedgerHandler implements ApiHandler {
                 .setStarted(true)
                 .setTotal(account.getTotal());
         if (topic.equals(SystemTopic.DEAD.of(name))) {
-            return whole.setDeadLettered(account.getTotal());
+            // After a takeover, the copies that have been mirrored count as dead-lettered in their own topics.
+            CommittedOffset position = machine.groups().committed(DeadLetterNames.ofMirror(group));
+            long mirrored = position == null ? 0 : position.offset();
+            return whole.setCommitted(mirrored).setDeadLettered(account.getTotal() - mirrored);
         } else if (image.group(group)
                 .filter(known -> known.classic() && known.mode() == GroupMode.BROADCAST)
                 .isPresent()) {

@@ -173,7 +173,8 @@ public final class Ledger {
                 at(marked, offset).stream().map(Tally::disposition).findFirst().orElse(null));
     }
 
-    private void reopen(long offset, @Nullable Disposition known) {
+    /** Makes a finished message unfinished again; {@code known} is what it was counted as. */
+    public void reopen(long offset, @Nullable Disposition known) {
         List<Tally> candidates = at(settled, offset);
         if (candidates.stream().anyMatch(Tally::isDense)) {
             candidates.removeIf(tally -> !tally.isDense());
