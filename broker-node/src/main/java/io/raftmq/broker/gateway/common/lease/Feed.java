@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that a consumer receives from together: their partitions, the watches on those that had nothing, and the receives that
@@ -80,7 +81,7 @@ final class Feed {
         if (started.isDone() && !started.join()) {
             restartAtMs = client.nowMs() + RESTART_MS;
             started = FanOut.each(stripe(Demand.ALL).parts, client.loop(), this::startIn)
-                    .handle((results, thrown) -> thrown == null && !results.contains(false));
+                    .handle((results, thrown) -> thrown == null && !results.isEmpty() && !results.contains(false));
         }
         return started;
     }
@@ -98,9 +99,12 @@ final class Feed {
                         Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
                                 .asRepeatable(),
                         () -> true)
-                // A partition that knows a version of the group has its position too.
-                .handle((response, thrown) ->
-                        thrown == null || (version == 0 && Futures.code(thrown) == ErrorCode.STALE_SUBSCRIPTION));
+                .handle((response, thrown) -> thrown == null || isFinal(Futures.code(thrown), version));
+    }
+
+    /** A partition that knows a version of the group has its position too. A missing grant is left to the receives. */
+    private static boolean isFinal(@Nullable ErrorCode code, long version) {
+        return code == ErrorCode.FORBIDDEN || (version == 0 && code == ErrorCode.STALE_SUBSCRIPTION);
     }
 
     void tick() {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,23 +140,24 @@ public final class Receive {
         long leftMs = deadlineMs - client.nowMs();
         int room = consumer.room(demand);
         Feed.Stripe stripe = feed.stripe(demand.stripe());
+        if (leftMs <= 0 && !failures.isEmpty()) {
+            // Those of a deleted topic no longer count.
+            failures.keySet()
+                    .retainAll(stripe.parts.stream().map(Feed.Part::source).collect(Collectors.toSet()));
+        }
         Feed.Part part = room > 0 ? next(stripe, leftMs) : null;
         if (part != null) {
             ask(part, room, stripe.parts.size() == 1 ? Math.max(0, Math.min(leftMs, MAX_POLL_MS)) : 0, leftMs);
         } else if (leftMs > 0) {
             park(leftMs);
         } else {
-            // Those of a deleted topic no longer count.
-            List<Throwable> left = stripe.parts.stream()
-                    .map(each -> failures.get(each.source()))
-                    .filter(Objects::nonNull)
-                    .toList();
-            if (left.isEmpty()) {
+            if (failures.isEmpty()) {
                 cancel();
-            } else if (leftMs + demand.graceMs() > 0 && left.stream().anyMatch(Receive::isBrief)) {
+            } else if (leftMs + demand.graceMs() > 0
+                    && failures.values().stream().anyMatch(Receive::isBrief)) {
                 park(leftMs + demand.graceMs());
             } else {
-                fail(left.get(0));
+                fail(failures.values().iterator().next());
             }
         }
     }
@@ -181,7 +183,9 @@ public final class Receive {
             return leftMs + demand.graceMs() > 0 && !feed.isPaused(source);
         }
         boolean watched = feed.isWatched(source, version(part));
-        if (leftMs > 0) {
+        // While it waits longer for one partition, it also takes what arrives in the others.
+        boolean overtime = !failures.isEmpty() && demand.waitMs() > 0 && leftMs + demand.graceMs() > 0;
+        if (leftMs > 0 || (overtime && asked.contains(source))) {
             return !watched && !feed.isPaused(source);
         }
         // A watch may be about to fire, which matters to a receive that has hardly waited.

@@ -20,6 +20,7 @@ import io.raftmq.broker.gateway.grpc.proto.QueryRouteResponse;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
@@ -74,6 +75,11 @@ public final class RouteHandlers {
         int first = Math.floorMod(client.id().hashCode(), countAddresses(request.getEndpoints()));
         return client.requireGroup(group)
                 .thenCompose(allowed -> Topics.requireReceive(client, topic))
+                .whenComplete((allowed, thrown) -> {
+                    if (thrown != null) {
+                        RefusalReports.report(client, group, topic, thrown);
+                    }
+                })
                 .thenApply(allowed -> {
                     int partitions = Sources.behind(client.image(), topic).stream()
                             .mapToInt(Topic::partitions)

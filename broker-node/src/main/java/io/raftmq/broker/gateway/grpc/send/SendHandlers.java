@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc.send;
 
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
@@ -13,10 +14,13 @@ import io.raftmq.broker.gateway.grpc.proto.RecallMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.RecallMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.proto.TransactionSource;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Methods;
+import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
@@ -38,7 +42,22 @@ public final class SendHandlers {
                 new MessageSender(node), node.config().rocketMq().transactionCheckInterval());
         methods.unary("SendMessage", SendMessageRequest.parser(), sends::handle);
         methods.unary("RecallMessage", RecallMessageRequest.parser(), SendHandlers::recall);
-        methods.unary("EndTransaction", EndTransactionRequest.parser(), SendHandlers::endTransaction);
+        methods.unary(
+                "EndTransaction",
+                EndTransactionRequest.parser(),
+                (rpc, request) -> endTransaction(rpc, request).whenComplete((done, thrown) -> {
+                    // No application sees what becomes of its checker's answer.
+                    if (thrown != null
+                            && request.getSource() == TransactionSource.SOURCE_SERVER_CHECK
+                            && !Futures.isUnavailable(thrown)) {
+                        RefusalReports.report(
+                                rpc.client(),
+                                Refusal.Kind.TRANSACTION,
+                                "",
+                                request.getTopic().getName(),
+                                String.valueOf(Futures.cause(thrown).getMessage()));
+                    }
+                }));
     }
 
     /** Success means that the message is never delivered. */
