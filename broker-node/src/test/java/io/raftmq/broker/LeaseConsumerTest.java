@@ -11,6 +11,7 @@ import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.broker.gateway.grpc.session.ClientClock;
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.meta.model.MetadataImage;
@@ -187,6 +188,48 @@ class LeaseConsumerTest {
         assertThat(reported()).contains("filter");
         assertThat(probe.code("Telemetry", settings(ClientType.SIMPLE_CONSUMER, topic, invalid)))
                 .isEqualTo(Code.OK);
+    }
+
+    @Test
+    void httpWorkersWithDifferentFiltersGetTheirOwnMessages() throws Exception {
+        ok("/groups/" + group + "/receive", "'topic': '" + topic + "', 'filter': 'refunded', 'wait': '0s'");
+        send("'body': 'paid', 'tag': 'paid'");
+        send("'body': 'refunded', 'tag': 'refunded'");
+        send("'body': 'refunded', 'tag': 'refunded'");
+        send("'body': 'paid', 'tag': 'paid'");
+        for (String tag : List.of("paid", "refunded", "paid", "refunded")) {
+            assertThat(receive(group, "'topic': '" + topic + "', 'filter': '" + tag + "'")
+                            .text("/messages/0/body"))
+                    .isEqualTo(tag);
+        }
+    }
+
+    @Test
+    void twoConsumersWithOneIdAreTwoMembersAndAreReported() throws Exception {
+        try (GrpcProbe twin = new GrpcProbe(cluster.node(1), null)) {
+            twin.headers.putAll(probe.headers);
+            probe.open("Telemetry", settings(ClientType.SIMPLE_CONSUMER, topic, tag("a")))
+                    .next();
+            twin.open("Telemetry", settings(ClientType.SIMPLE_CONSUMER, topic, tag("b")))
+                    .next();
+            send("'body': 'a', 'tag': 'a'");
+            send("'body': 'b', 'tag': 'b'");
+            assertThat(bodies(twin.receive(requests.receive().setFilterExpression(tag("b")))))
+                    .containsExactly("b");
+            ClientClock.advance(cluster.node(1).view().grpc().get().orElseThrow(), 3);
+            assertThat(reported()).contains("duplicate-client");
+            twin.code("NotifyClientTermination", new byte[0]);
+        }
+        Nodes.await(
+                "one member",
+                () -> client.admin()
+                                .describeGroup(group)
+                                .orElseThrow()
+                                .members()
+                                .size()
+                        == 1);
+        assertThat(bodies(probe.receive(requests.receive().setFilterExpression(tag("a")))))
+                .containsExactly("a");
     }
 
     @Test

@@ -104,7 +104,7 @@ final class ClientHandlers {
             LeaseConsumer consumer = GroupMember.of(client, group).consumer();
             client.role(DuplicateIds.class, DuplicateIds::new).declared(group, settings);
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-            var unused = consumer.declare(filters)
+            var unused = consumer.declare(filters, settings.getClientType() == ClientType.PUSH_CONSUMER)
                     .handle((done, thrown) -> {
                         report(client, settings, "", thrown);
                         return consumer;

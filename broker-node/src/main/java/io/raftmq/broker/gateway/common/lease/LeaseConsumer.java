@@ -18,6 +18,9 @@ import java.util.function.BooleanSupplier;
 public final class LeaseConsumer {
     public static final int MAX_TOPICS = 1_000;
 
+    /** A push consumer begins to receive within seconds, on one of its connections. */
+    private static final int STANDBY_SECONDS = 30;
+
     private final LeaseClient client;
     private final Profile profile;
     private final Membership membership;
@@ -25,6 +28,9 @@ public final class LeaseConsumer {
     private final AutoRenewal renewal;
     private final Map<Set<String>, Feed> feeds = new HashMap<>();
     private final Set<Receive> receives = new LinkedHashSet<>();
+    private boolean hasReceived;
+    /** For how many more seconds it stays a member without a receive. */
+    private long standbySeconds;
 
     /** The caller calls {@link #tick} once a second. */
     public LeaseConsumer(LeaseClient client, String group, Profile profile) {
@@ -57,8 +63,10 @@ public final class LeaseConsumer {
      * Completes when the group is subscribed and has a position in each partition.
      *
      * @param filters all of the client's subscriptions, by its topic names
+     * @param push whether the client receives all the time. If it does so elsewhere, these subscriptions may become outdated, and lapse
      */
-    public CompletableFuture<?> declare(Map<String, String> filters) {
+    public CompletableFuture<?> declare(Map<String, String> filters, boolean push) {
+        standbySeconds = push ? STANDBY_SECONDS : Long.MAX_VALUE;
         List<Feed> declared =
                 filters.keySet().stream().map(topic -> feed(Set.of(topic))).toList();
         return membership
@@ -80,6 +88,7 @@ public final class LeaseConsumer {
     public Receive receive(Demand demand, BooleanSupplier open, Runnable admission) {
         Receive receive = new Receive(this, feed(demand.filters().keySet()), demand, open, admission);
         receives.add(receive);
+        hasReceived = true;
         receive.start();
         return receive;
     }
@@ -118,7 +127,9 @@ public final class LeaseConsumer {
 
     public void tick() {
         renewal.tick(consumeTimeoutMs(), client.nowMs());
-        membership.tick();
+        if (hasReceived || standbySeconds-- > 0) {
+            membership.tick();
+        }
         feeds.values().forEach(Feed::tick);
     }
 
