@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.disk.StartReserve;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
@@ -71,7 +72,8 @@ public final class BrokerNode implements AutoCloseable {
             DataDirectory directory =
                     closing.add(DataDirectory.open(config.dataDir(), config.nodeId(), UUID.randomUUID()));
             new RecoveryFiles(config.dataDir()).checkStartable();
-            startIn(directory);
+            new StartReserve(config.dataDir(), config.storage().segmentBytes()).releaseIfNeeded();
+startIn(directory);
         } catch (IdentityException e) {
             throw new StartException(StartException.DATA_DIRECTORY, String.valueOf(e.getMessage()), e);
         } catch (NotTakenException e) {

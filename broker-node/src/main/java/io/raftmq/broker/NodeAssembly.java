@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.disk.StartReserve;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -233,7 +234,7 @@ final class NodeAssembly {
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
         DiskPressure pressure =
                 closing.add(new DiskPressure(disk, disks, store, partitions, network.links(), settings, meta::image));
-        pressure.start();
+        pressure.start(new StartReserve(config.dataDir(), config.storage().segmentBytes()));
         Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
         NodeAgent agent = closing.add(
                 new NodeAgent(

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,7 +57,9 @@ final class AcceptLossTest {
             try (SimpleConsumer consumer = before.consumer("grpc", "orders")) {
                 consumer.ack(Orders.lease(consumer, 1).get(0));
             }
-            before.create("filler", 0);
+            before.create("keyed", 0);
+keyed().forEach(producer::send);
+before.create("filler", 0);
             byte[] noise = new byte[3 << 20];
             new Random(1).nextBytes(noise);
             for (int i = 0; i < 6; i++) {
@@ -71,7 +74,7 @@ final class AcceptLossTest {
             }
         }
         cluster.stop(1);
-        for (String text : List.of("orders#1.", "orders#3.", "fifo#1.")) {
+        for (String text : List.of("orders#1.", "orders#3.", "fifo#1.", "keyed#1.", "keyed#2.")) {
             LogDamage.flipAByteOf(text, cluster.directory(1).resolve("store/log"));
         }
         cluster.start(1);
@@ -81,7 +84,7 @@ final class AcceptLossTest {
         assertThat(Orders.command(cluster.node(1), 0, "node scrub --rate 1GiB --accept-loss")
                         .lines())
                 .filteredOn(line -> line.contains("GIVEN UP"))
-                .hasSize(3);
+                .hasSize(5);
         orders = Orders.at(cluster.node(1));
     }
 
@@ -146,4 +149,20 @@ final class AcceptLossTest {
         Nodes.await("the move", () -> cluster.partition(uid).getReplicasList().equals(List.of(2)));
         assertThat(orders.receive("orders", 3)).containsExactlyInAnyOrder(0, 2, 4);
     }
+
+@Test
+void aLostMessageCanBeSentAgainUnderItsDedupeKey() {
+try (Producer producer = orders.client().producer()) {
+assertThat(keyed().stream().map(message -> producer.send(message).duplicate())).containsExactly(true, false, false);
+assertThat(keyed().stream().map(message -> producer.send(message).duplicate())).containsOnly(true);
+}
+}
+
+private static List<Message> keyed() {
+return List.of(keyed(0).build(), keyed(1).build(), keyed(2).delay(Duration.ofHours(1)).build());
+}
+
+private static Message.Builder keyed(int number) {
+return Message.builder("keyed").dedupeKey("k" + number).body(Orders.body("keyed", number));
+}
 }

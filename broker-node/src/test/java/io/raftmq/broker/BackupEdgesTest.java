@@ -1,5 +1,9 @@
 package io.raftmq.broker;
 
+import java.nio.file.Files;
+import java.time.Duration;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.GroupSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -183,8 +187,9 @@ class BackupEdgesTest {
                     throw new IOException("down");
                 }))::run)
                 .hasMessage("down");
-        tool.run(0, "backup create STORE");
-        assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
+        assertThat(tool.run(1, "backup create STORE")).contains("partition 0 of topic orders is missing (it is being restored)");
+assertThat(tool.run(1, "restore STORE --topic orders --yes")).contains("--id");
+assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
 
         tool.run(0, "restore STORE --topic orders --yes --id " + id);
         assertThat(tool.bodies("orders", 0)).containsExactly("first");
@@ -200,7 +205,47 @@ class BackupEdgesTest {
         assertThat(tool.run(0, "backup prune STORE --keep 1 --yes")).contains("deleted 2 backups");
     }
 
-    /** With a message in each partition. Returns what the keys of its chunks begin with. */
+    @Test
+void pruneIsRefusedWhileARestoreReads() throws Exception {
+topic("orders", 1);
+tool.run(0, "backup create STORE");
+tool.run(0, "backup create STORE");
+deleteTopics();
+List<String> refusals = new ArrayList<>();
+tool.plan("orders", List.of(), tool.store(key -> refusals.add(tool.run(1, "backup prune STORE --keep 1 --yes")))).run();
+assertThat(refusals).isNotEmpty().allMatch(text -> text.contains("restore is running"));
+assertThat(tool.run(0, "backup prune STORE --keep 1 --yes")).contains("deleted 1 backup");
+}
+
+@Test
+void aStoreThatCannotBeLockedIsStillRestored(@TempDir Path store) throws Exception {
+topic("orders", 3);
+tool.run(0, "backup create " + store);
+Files.deleteIfExists(store.resolve("locks"));
+Files.createFile(store.resolve("locks"));
+assertThat(tool.run(0, "restore " + store + " --topic orders --partition 1 --as part --yes"))
+.containsPattern("part +1 of 3 ").contains("do not run backup prune");
+}
+
+@Test
+void belowLevelFourARestoreThatWouldExpireDeadLettersIsRefused(@TempDir Path dir) throws Exception {
+try (TestCluster old = new TestCluster(dir, 1, Map.of("feature.level", "3")); Orders orders = Orders.at(old.node(1))) {
+Nodes.await("level 3", () -> old.node(1).api().image().featureLevel() == 3);
+orders.create("orders", 1);
+try (SimpleConsumer consumer = orders.consumer("billing", "orders")) {
+consumer.reject(Orders.lease(consumer, 1).get(0), "no");
+}
+Orders.command(old.node(1), 0, "backup create " + dir.resolve("store"));
+String restore = "restore " + dir.resolve("store") + " --topic orders --as copy";
+assertThat(Orders.command(old.node(1), 1, restore)).contains("add --yes", "0 dead letters");
+orders.client().admin().alterGroup("billing", GroupSettings.unchanged().withDeadLetterRetention(Duration.ofSeconds(1)));
+Nodes.await("the refusal", () -> Orders.command(old.node(1), 1, restore).contains("1 dead letter and 0 open transactions would expire"));
+Orders.command(old.node(1), 1, restore + " --yes");
+Orders.command(old.node(1), 0, restore + " --yes --allow-incomplete");
+}
+}
+
+/** With a message in each partition. Returns what the keys of its chunks begin with. */
     private String topic(String name, int partitions) throws Exception {
         long uid = cluster.createTopic(name, partitions);
         IntStream.range(0, partitions).forEach(partition -> tool.send(name, partition, "first"));

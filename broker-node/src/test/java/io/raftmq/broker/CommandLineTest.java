@@ -138,7 +138,7 @@ class CommandLineTest {
         cli(0, "consume log -g audit -n 1");
         assertThat(cli(0, "group list").lines()).contains("audit");
         assertThat(cli(0, "group describe audit")).doesNotContain("null");
-        assertThat(cli(0, "topic describe log")).hasLineCount(3);
+        assertThat(cli(0, "topic describe log")).hasLineCount(3).contains("disk-full policy DELETE (inherited)");
         assertThat(cli(0, "topic describe log -l"))
                 .containsPattern("\n0 +0 +3 +3 +[1-9]\\d*\n")
                 .containsPattern("audit +2 +0");

@@ -59,7 +59,7 @@ class DiskSpaceTest {
                         "partition.rebuild-after",
                         evictAfter,
                         "retention.check",
-                        "500ms",
+                        "500ms", "shutdown.transfer", "0s",
                         "rocketmq.namesrv.port",
                         "0",
                         "rocketmq.broker.port",
@@ -235,7 +235,8 @@ class DiskSpaceTest {
     private long createLedByNode1(String topic) throws Exception {
         long uid = admin.createTopic(topic, 1, TopicSettings.defaults()).uid();
         admin.movePartition(new TopicPartition(topic, 0), List.of(1, 2, 3));
-        Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
+        admin.transferLeader(new TopicPartition(topic, 0), 1);
+Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
         return uid;
     }
 

@@ -236,8 +236,9 @@ class MigrationCutoverTest extends MigrationFixture {
     }
 
     @Test
-    void copiesDoNotCountAsConsumedUntilAGroupHasConsumedThem() {
-        FakeQueue queue = group("finished", source.queue("unread", "a:0").range(0, 5), 10);
+    void copiesDoNotCountAsConsumedUntilEveryGroupHasMovedAndConsumedThem() {
+FakeQueue queue = group("finished", source.queue("unread", "a:0").range(0, 5), 10);
+group("staying", queue, 2);
         migrate(ONCE).ok();
         queue.range(0, 10);
         migrate(ONCE).ok();
@@ -245,6 +246,9 @@ class MigrationCutoverTest extends MigrationFixture {
         assertThat(unread.consumed().end()).isLessThan(unread.end());
 
         migrate("group finished").ok();
+assertThat(trimmable("unread").consumed().end()).isEqualTo(unread.consumed().end());
+group("staying", queue, 10);
+migrate("group staying").ok();
         Trimmable read = trimmable("unread");
         assertThat(read.consumed().end()).isEqualTo(read.end());
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,16 +59,21 @@ abstract class MigrationFixture {
         return Map.of("retention.check", "100ms", "grpc.port", "0");
     }
 
-    @BeforeAll
+    /** Password hashing takes longer than most commands do. */
+boolean requiresLogin() {return false;}
+
+@BeforeAll
     void start(@TempDir Path temp) throws Exception {
         dir = temp;
-        gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings());
+        Map<String, String> settings = new HashMap<>(settings());
+settings.put("access", requiresLogin() ? "require" : "accept");
+gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings);
         gateway.createUser("admin", true, User.Grants.NONE);
         client = gateway.connect("admin", GuardedGateway.PASSWORD);
         checkpoints = new Checkpoints(
                 client.admin(),
                 ClientOptions.builder(bootstrap())
-                        .credentials("admin", GuardedGateway.PASSWORD)
+                        
                         .build());
         source = new FakeRocketMq();
         Files.writeString(dir.resolve("secret"), FakeRocketMq.SECRET + "\n");
@@ -105,7 +111,7 @@ abstract class MigrationFixture {
     }
 
     String[] arguments(String line) {
-        return ("migrate " + line + " --bootstrap " + bootstrap() + " --key-file " + dir.resolve("key")).split(" ");
+        return ("migrate " + line + " --bootstrap " + bootstrap() + (requiresLogin() ? " --key-file " + dir.resolve("key") : "")).split(" ");
     }
 
     Run cli(String line) {

@@ -21,7 +21,10 @@ class MigrationRoomTest extends MigrationFixture {
         return Map.of("log.segment.bytes", "16MiB", "log.max.bytes", "72MiB");
     }
 
-    @Test
+    @Override
+boolean requiresLogin() {return true;}
+
+@Test
     void theMirrorRefusesABacklogThatDoesNotFitAndPausesBeforeATrim() throws Exception {
         client.admin().createTopic("live", 1, TopicSettings.defaults());
         send("live");

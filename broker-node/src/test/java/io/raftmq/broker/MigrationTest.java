@@ -53,7 +53,7 @@ class MigrationTest extends MigrationFixture {
         migrate(runbook("verify")).fails(1, "3 messages that are not copied yet");
         migrate("verify --allow-lag").ok();
         migrate(ONCE).ok();
-        migrate(runbook("group")).ok();
+        migrate(runbook("group") + " --key-file " + dir.resolve("key")).ok();
         assertThat(List.of(
                         offset("billing", "orders", 0), offset("billing", "orders", 1), offset("billing", "orders", 2)))
                 .containsExactly(20L, 0L, 12L);

@@ -1,5 +1,11 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
+import io.raftmq.client.DeadLetterFilter;
+import java.util.function.Consumer;
+import io.raftmq.store.state.StateStore;
+import io.raftmq.store.state.StateOptions;
 import static io.raftmq.broker.StoredEntry.inMetadata;
 import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +43,9 @@ final class RecoverCorruptionTest {
     private static final Map<String, String> SETTINGS =
             Map.of("shutdown.transfer", "0s", "retention.check", "1h", "log.spare.bytes", "0");
 
-    @TempDir
+    private static final TopicPartition PULLED = new TopicPartition("pulled", 0);
+
+@TempDir
     Path dir;
 
     @Test
@@ -57,7 +65,7 @@ final class RecoverCorruptionTest {
             inPartition(data, "payload#2.").losePayload();
             inPartition(data, "header#2.").loseHeader();
             inPartition(data, "sector#4.").loseEndOfWrite();
-            makeUnusable(cluster, new GroupId(half, 1));
+            RecoverRun.makeUnusable(cluster, new GroupId(half, 1));
 
             assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2,3", "--confirm")
                             .output())
@@ -107,7 +115,7 @@ final class RecoverCorruptionTest {
                 orders.create("shared", 5);
                 orders.create("both", 5);
             }
-            stopWithNodeTwoBehind(cluster);
+            stopWithNodeTwoBehind(cluster, orders -> {});
             inPartition(cluster.directory(1), "shared#2.").loseHeader();
             inPartition(cluster.directory(1), "shared#1.").loseEndOfWrite();
             inPartition(cluster.directory(2), "shared#3.").losePayload();
@@ -134,6 +142,37 @@ final class RecoverCorruptionTest {
     }
 
     @Test
+void aSurvivorThatAppliedALostEntryContinuesAndCopiesThatAnOlderReleaseSetAsideReturn() throws Exception {
+try (TestCluster cluster = new TestCluster(dir, 2, SETTINGS)) {
+GroupId aside = new GroupId(cluster.createTopic("aside", 1), 0);
+try (Orders orders = Orders.at(cluster.node(1))) {
+orders.create("named", 3);
+orders.send("aside", 0, 3);
+}
+stopWithNodeTwoBehind(cluster, orders -> orders.send("named", 3, 5));
+forgetState(cluster, 1);
+for (int node = 1; node <= 2; node++) {
+inMetadata(cluster.directory(node), "named").losePayload();
+inPartition(cluster.directory(node), "named#1.").losePayload();
+inPartition(cluster.directory(node), "aside#1.").losePayload();
+setAsideAsRelease020(cluster.directory(node), aside);
+}
+
+CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
+assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
+.containsPattern("named +0 +complete +2 ").containsPattern("aside +0 +uncertain").contains("The recovery is complete");
+assertThat(waiting.join().status()).isZero();
+
+cluster.startTogether(1, 2);
+try (Orders orders = Orders.at(cluster.node(1))) {
+assertThat(orders.pull("named", 4)).containsExactly(0, 2, 3, 4);
+orders.send("aside", 3, 4);
+assertThat(orders.pull("aside", 3)).containsExactly(0, 2, 3);
+}
+}
+}
+
+@Test
     void entriesThatWereNotYetAppliedCostOnlyThemselves() throws Exception {
         Map<String, String> older = new HashMap<>(SETTINGS);
         older.put("feature.level", "3");
@@ -147,6 +186,17 @@ final class RecoverCorruptionTest {
                     assertThat(poll(consumer)).isEmpty();
                 }
                 orders.send("begun", 0, 3);
+orders.create("kept", 3);
+try (SimpleConsumer consumer = orders.consumer("forgotten", "kept")) {
+List<MessageView> leased = Orders.lease(consumer, 2);
+consumer.ack(leased.get(0));
+consumer.reject(leased.get(1), "no");
+}
+orders.create("pulled", 3);
+try (PullConsumer consumer = puller(orders)) {
+consumer.commit(Map.of(PULLED, 1L));
+consumer.commit(Map.of(PULLED, 2L));
+}
             }
             assertThat(Orders.command(cluster.node(1), 1, "node scrub --accept-loss"))
                     .contains("needs feature level 4");
@@ -158,7 +208,9 @@ final class RecoverCorruptionTest {
             inPartition(data, "flipped#3.").loseHeader();
             inPartition(data, "flipped#2.").loseEndOfWrite();
             inPartition(data, "latecomer").losePayload(); // where the group began in the partition
-            assertRefusedWithoutRoom(cluster);
+            inMetadata(data, "forgotten").losePayload();
+inPartition(data, "puller").losePayload();
+assertRefusedWithoutRoom(cluster);
 
             assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
                     .containsPattern("flipped +0 +uncertain .*LOST: .* not yet applied")
@@ -166,7 +218,12 @@ final class RecoverCorruptionTest {
 
             cluster.restartWith(1, Map.of("feature.level", "0"));
             try (Orders orders = Orders.at(cluster.node(1))) {
-                assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
+                try (SimpleConsumer consumer = orders.consumer("forgotten", "kept"); PullConsumer puller = puller(orders)) {
+assertThat(List.of(Orders.lease(consumer, 1).get(0).offset(), puller.committed(PULLED).orElse(-1)))
+.as("where the groups whose first entries are lost continue").containsExactly(2L, 0L);
+assertThat(orders.client().admin().deadLetters("forgotten", DeadLetterFilter.all(), null, 10).letters()).hasSize(1);
+}
+assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
                 assertThat(orders.pull("flipped", 5)).containsExactly(0, 1, 4, 5);
                 assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
                 try (SimpleConsumer consumer = fromLatest(orders)) {
@@ -181,7 +238,13 @@ final class RecoverCorruptionTest {
         }
     }
 
-    private static SimpleConsumer fromLatest(Orders orders) {
+    private static PullConsumer puller(Orders orders) {
+PullConsumer consumer = orders.client().pullConsumer(PullConsumerOptions.builder().group("puller").build());
+consumer.assign(List.of(PULLED));
+return consumer;
+}
+
+private static SimpleConsumer fromLatest(Orders orders) {
         return orders.client()
                 .simpleConsumer(SimpleConsumerOptions.builder("latecomer")
                         .subscribe("begun")
@@ -232,7 +295,7 @@ final class RecoverCorruptionTest {
     }
 
     /** The longest log continues, and a leader may append until it stops. So node 2 gets its directory of an earlier term. */
-    private void stopWithNodeTwoBehind(TestCluster cluster) throws Exception {
+    private void stopWithNodeTwoBehind(TestCluster cluster, Consumer<Orders> missed) throws Exception {
         stopCaughtUp(cluster, 1, 2);
         Path data = cluster.directory(2);
         Path earlier = dir.resolve("earlier");
@@ -242,7 +305,8 @@ final class RecoverCorruptionTest {
             }
         }
         cluster.startTogether(1, 2);
-        stopCaughtUp(cluster, 1, 2);
+try (Orders orders = Orders.at(cluster.node(1))) {missed.accept(orders);}
+stopCaughtUp(cluster, 1, 2);
         Files.move(data, dir.resolve("later"));
         Files.move(earlier, data);
     }
@@ -252,14 +316,11 @@ final class RecoverCorruptionTest {
         Files.move(cluster.directory(node).resolve("store/state"), dir.resolve("state" + node));
     }
 
-    private static void makeUnusable(TestCluster cluster, GroupId id) {
-        RaftStoreOptions options =
-                RaftStoreOptions.of(cluster.directory(1).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
-        try (StoppedStore store = StoppedStore.open(
-                options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20)), (what, cause) -> {
-                    throw new AssertionError(what, cause);
-                })) {
-            store.setAside(id);
-        }
-    }
+
+private static void setAsideAsRelease020(Path data, GroupId id) {
+try (StateStore state = StateStore.open(new StateOptions(data.resolve("store/state"), 4 << 20, 4 << 20), (what, cause) -> {throw new AssertionError(what, cause);}, () -> {})) {
+state.writeLocal(id, changes -> changes.put((byte) 5, 0, new byte[] {1}));
+state.flush();
+}
+}
 }

@@ -1,5 +1,9 @@
 package io.raftmq.broker;
 
+import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.RaftStoreOptions;
+import io.raftmq.store.raft.StoppedStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -55,4 +59,17 @@ record RecoverRun(int status, String output) {
                         .toArray(String[]::new));
         return new RecoverRun(status, output.toString());
     }
+
+/** Makes the copy on the stopped node 1 unusable. */
+    static void makeUnusable(TestCluster cluster, GroupId id) {
+        RaftStoreOptions options =
+                RaftStoreOptions.of(cluster.directory(1).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
+        try (StoppedStore store = StoppedStore.open(
+                options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20)), (what, cause) -> {
+                    throw new AssertionError(what, cause);
+                })) {
+            store.setAside(id);
+        }
+    }
+
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.wire.DiskRoom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,7 @@ class RestoreAfterRecoveryTest {
 
     @Test
     void lostPartitionsReturnAndTheOthersLoseNothing() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir, 2, Map.of("partition.keep-departed", "0s"))) {
+        try (TestCluster cluster = new TestCluster(dir, 2, Map.of("partition.keep-departed", "0s", "shutdown.transfer", "0s", "log.max.bytes", "1GiB"))) {
             long uid = cluster.createTopic("orders", 4);
             backUp(cluster);
             loseNodeTwo(cluster, new GroupId(uid, 3));
@@ -42,7 +43,8 @@ class RestoreAfterRecoveryTest {
 
                 assertThat(old.run(1, "restore STORE --topic orders --partition 1,3 --yes"))
                         .contains("add --erase-unusable");
-                old.run(0, "restore STORE --topic orders --partition 3 --erase-unusable --yes");
+                aPartitionThatNoLongerFitsKeepsServing(old);
+old.run(0, "restore STORE --topic orders --partition 3 --erase-unusable --yes");
                 cluster.join(3);
                 Nodes.await(
                         "two replicas",
@@ -97,7 +99,17 @@ class RestoreAfterRecoveryTest {
         assertThat(tool.bodies("orders", 2)).containsExactly("new");
     }
 
-    private void backUp(TestCluster cluster) throws Exception {
+    private static void aPartitionThatNoLongerFitsKeepsServing(BackupTool tool) throws Exception {
+RestoreRun planned = tool.plan("orders", List.of(1), tool.store(key -> {}));
+tool.run(0, "config set disk.full.policy=refuse disk.trim.percent=1 --force");
+Nodes.await("no room", () -> DiskRoom.of(tool.calls().reports().get(0)) == 0);
+assertThatThrownBy(planned::run).hasMessageContaining("does not fit");
+assertThat(tool.calls().metadata().getTopicsList()).allMatch(topic -> topic.getRestoringPartitionsCount() == 0);
+tool.run(0, "config unset disk.trim.percent");
+Nodes.await("room", () -> DiskRoom.of(tool.calls().reports().get(0)) > 0);
+}
+
+private void backUp(TestCluster cluster) throws Exception {
         try (BackupTool tool = new BackupTool(cluster.node(1), dir.resolve("old"))) {
             IntStream.range(0, 4).forEach(partition -> tool.send("orders", partition, "old"));
             for (int partition : List.of(1, 2)) {
@@ -110,22 +122,11 @@ class RestoreAfterRecoveryTest {
         }
     }
 
-    private void loseNodeTwo(TestCluster cluster, GroupId unusable) throws Exception {
+    private static void loseNodeTwo(TestCluster cluster, GroupId unusable) throws Exception {
         cluster.stop(2);
         cluster.stop(1);
-        RaftStoreOptions options =
-                RaftStoreOptions.of(cluster.directory(1).resolve("store"), "any", PeerAddress.parse("127.0.0.1:1:0"));
-        try (StoppedStore store = StoppedStore.open(options, (what, cause) -> {
-            throw new AssertionError(what, cause);
-        })) {
-            store.setAside(unusable);
-        }
-        List<String> lines =
-                new ArrayList<>(List.of("node.id=1", "data.dir=" + cluster.directory(1), "log.segment.bytes=16MiB"));
-        cluster.settings(1).forEach((key, value) -> lines.add(key + "=" + value));
-        String config = Files.write(dir.resolve("node.properties"), lines).toString();
-        assertThat(new CommandLine(new RecoverCommand())
-                        .execute("--config", config, "--lost-nodes", "2", "--confirm", "--allow-empty"))
+        RecoverRun.makeUnusable(cluster, unusable);
+assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2", "--confirm", "--allow-empty").status())
                 .isZero();
         cluster.start(1);
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.disk;
 
+import io.raftmq.broker.config.Setting;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.LiveSettings;
@@ -53,6 +54,7 @@ public final class DiskPressure implements AutoCloseable {
     private final DiskWatch disk;
     private final ClusterDisks disks;
     private final RaftStore store;
+private final LiveSettings settings;
     private final Supplier<MetadataImage> image;
     private final StatusExchange exchange;
     private final EarlyTrims trims;
@@ -82,7 +84,7 @@ public final class DiskPressure implements AutoCloseable {
             Supplier<MetadataImage> image) {
         this.disk = disk;
         this.disks = disks;
-        this.store = store;
+        this.store = store;this.settings = settings;
         this.image = image;
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
@@ -91,10 +93,12 @@ public final class DiskPressure implements AutoCloseable {
     }
 
     /** Measures once before it returns. To be called before replicas start. */
-    public void start() {
+    public void start(StartReserve reserve) {
+reserve.keep();
         measure(image.get());
         store.appendGate(pause);
-        var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
+        var unusedReserve = thread.scheduleWithFixedDelay(reserve::keep, 10, 10, TimeUnit.SECONDS);
+var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
     private void run() {
@@ -232,7 +236,7 @@ public final class DiskPressure implements AutoCloseable {
     public DiskState state() {
         return DiskState.newBuilder()
                 .setRoomBytes(disk.roomBytes())
-                .setShortOfSpace(disk.isShort())
+                .setTrimPercent(settings.current().integer(Setting.DISK_TRIM_PERCENT)).setRefusePercent(settings.current().integer(Setting.DISK_REFUSE_PERCENT)).setDeletesUnconsumed(settings.current().deletesUnconsumed()).setShortOfSpace(disk.isShort())
                 .setFilling(isFilling())
                 .setSecondsLeft(forecast.secondsLeft())
                 .setPausedReplicas(pause.paused().size())

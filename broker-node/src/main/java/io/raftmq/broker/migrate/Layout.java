@@ -89,9 +89,7 @@ record Layout(String topic, List<Link> links, List<SourceQueue> unassigned, Map<
             }
         }
         // A source that has this cluster's checkpoints is this cluster, and each copy would be copied again.
-        if (!all.isEmpty()
-                && all.get(0).queue().broker().equals(Routes.BROKER)
-                && source.offset(target.checkpointGroup(), topic, all.get(0).queue()) >= 0) {
+        if (all.stream().anyMatch(link -> link.queue().broker().equals(Routes.BROKER) && source.offset(target.checkpointGroup(), topic, link.queue()) >= 0)) {
             throw new IllegalArgumentException(
                     "--from names this RaftMQ cluster itself; give it RocketMQ's name server");
         }

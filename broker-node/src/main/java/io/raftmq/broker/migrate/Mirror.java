@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.LongAdder;
 /** {@code migrate mirror}: finds the source's queues, runs their steps on a few threads, and reports progress. */
 final class Mirror {
     private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
-    private static final long MIN_PAUSE_MS = 50;
+    private static final long MARK_NANOS = TimeUnit.MINUTES.toNanos(5);
+private static final long MIN_PAUSE_MS = 50;
     private static final long MAX_PAUSE_MS = 1_000;
     private static final long SILENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int MAX_LISTED = 5;
@@ -41,7 +42,8 @@ final class Mirror {
     private final Map<String, String> stopped = new ConcurrentSkipListMap<>();
 
     private final Map<String, String> failing = new ConcurrentSkipListMap<>();
-    private long rateFreeNanos = System.nanoTime();
+    private long markDueNanos = System.nanoTime();
+private long rateFreeNanos = System.nanoTime();
 
     Mirror(Migration.Job job, Migration.MirrorOptions options, Source source, Target target) {
         this.job = job;
@@ -106,6 +108,12 @@ final class Mirror {
         }
         surveys.forEach(survey -> survey.warnings().forEach(job.warn()));
         grown.forEach(topic -> attempt("topic " + topic, () -> follow(topic)));
+if (!grown.isEmpty() || System.nanoTime() - markDueNanos > 0) {
+attempt("the list of groups that have not moved", () -> {
+UnmovedGroups.mark(source, target, topics.keySet());
+markDueNanos = System.nanoTime() + MARK_NANOS;
+});
+}
     }
 
     /** A second try covers a topic that another mirror has just created. */

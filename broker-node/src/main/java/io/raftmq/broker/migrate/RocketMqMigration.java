@@ -1,5 +1,7 @@
 package io.raftmq.broker.migrate;
 
+import io.raftmq.client.TopicDescription;
+import java.util.stream.IntStream;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.wire.SystemTopic;
@@ -86,15 +88,17 @@ public final class RocketMqMigration implements Migration {
         return target.admin().listTopics().stream()
                 .filter(name -> !except.contains(TopicNames.toClient(name)))
                 .flatMap(name -> target.admin().describeTopic(name).stream())
-                .filter(topic -> !new TargetPartition(target, topic, 0)
-                        .bounds()
-                        .getMetadata()
-                        .isEmpty())
+                .filter(topic -> hasCheckpoint(target, topic))
                 .map(topic -> TopicNames.toClient(topic.name()))
                 .toList();
     }
 
-    /** The source offset of the first copy from an offset on; the mirror's next one if there is none. */
+    private static boolean hasCheckpoint(Target target, TopicDescription topic) {
+return IntStream.range(0, topic.partitions().size()).filter(number -> !Target.isOffline(topic, number)).limit(1)
+.anyMatch(number -> !new TargetPartition(target, topic, number).bounds().getMetadata().isEmpty());
+}
+
+/** The source offset of the first copy from an offset on; the mirror's next one if there is none. */
     static long firstCopy(Layout.Link link, long from) {
         long[] first = {link.position().next()};
         link.partition().scan(from, link.position().offset(), true, (offset, copy) -> {

@@ -1,5 +1,8 @@
 package io.raftmq.broker.migrate;
 
+import io.raftmq.broker.runtime.MirrorGroups;
+import java.util.List;
+import io.raftmq.meta.model.Replica;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
@@ -64,7 +67,7 @@ final class Target implements AutoCloseable {
         }
         this.admin = admin;
         this.options = options;
-        checkpointGroup = Audience.MIRROR_GROUP_PREFIX
+        checkpointGroup = MirrorGroups.PREFIX
                 + Integer.toHexString(cluster.clusterId().hashCode());
         ClientTls tls = ClientTls.of(options);
         threads = new ClientThreads("migrate", 1);
@@ -83,9 +86,16 @@ final class Target implements AutoCloseable {
         return checkpointGroup;
     }
 
-    /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
+    static boolean isOffline(TopicDescription topic, int partition) {
+return partition < topic.partitions().size() && topic.partitions().get(partition).replicas().equals(List.of(Replica.UNKNOWN_NODE));
+}
+
+/** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
     <T> Reply<T> call(TopicDescription topic, int partition, ApiKey api, MessageLite header, Parser<T> parser) {
-        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+        if (isOffline(topic, partition)) {
+throw new MigrationException("partition " + partition + " of topic " + topic.name() + " is offline: restore it from a backup, or delete the topic here");
+}
+return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
                 topic.name(),
                 new LeaderCalls.Tie(topic.uid(), FailureCode.UNKNOWN_TOPIC),
                 partition,

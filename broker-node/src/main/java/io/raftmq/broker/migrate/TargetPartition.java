@@ -54,7 +54,7 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
     /** The group's offset, with the partition's bounds. */
     FetchOffsetResponse offsetOf(String group) {
         FetchOffsetRequest request = FetchOffsetRequest.newBuilder()
-                .setGroup(group)
+                .setGroup(group).setAnyMirror(group.equals(target.checkpointGroup()))
                 .setTopicUid(topic.uid())
                 .setPartition(partition)
                 .build();
@@ -134,13 +134,14 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
         return position.afterCopies(messages, header.producerEpoch(), header.firstSequence(), copies.end());
     }
 
-    void checkpoint(Position position) {
+    void checkpoint(Position position) { commit(target.checkpointGroup(), position.offset(), position.text());}
+
+void commit(String group, long offset, String note) {
         CommitOffsetRequest request = CommitOffsetRequest.newBuilder()
-                .setGroup(target.checkpointGroup())
+                .setGroup(group)
                 .setTopicUid(topic.uid())
                 .setPartition(partition)
-                .setOffset(position.offset())
-                .setMetadata(position.text())
+                .setOffset(offset).setMetadata(note)
                 .build();
         call(ApiKey.COMMIT_OFFSET, request, CommitOffsetResponse.parser());
     }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.meta.model.GroupSettings;
+import java.util.function.Function;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.KeyTableLayout;
 import io.raftmq.broker.partition.format.StateKeys;
@@ -28,11 +30,11 @@ public final class StateSurvey {
     }
 
     /** Adds what these rows hold, and what of it would expire if the partition opened now. */
-    public static RestoreSurvey count(RestoreSurveyRequest rows, long nowMs) {
+    public static RestoreSurvey count(RestoreSurveyRequest rows, Function<String, GroupSettings> settings, long nowMs) {
         RestoreSurvey.Builder sum = rows.getBefore().toBuilder();
         try {
             for (int i = 0; i < rows.getKeysCount(); i++) {
-                count(rows.getKeys(i).toByteArray(), rows.getValues(i).toByteArray(), rows, nowMs, sum);
+                count(rows.getKeys(i).toByteArray(), rows.getValues(i).toByteArray(), rows, settings, nowMs, sum);
             }
         } catch (UnreadableEntryException | IndexOutOfBoundsException | BufferUnderflowException e) {
             throw new IllegalArgumentException("the backup's state cannot be read: " + e.getMessage(), e);
@@ -41,7 +43,7 @@ public final class StateSurvey {
     }
 
     private static void count(
-            byte[] key, byte[] value, RestoreSurveyRequest terms, long nowMs, RestoreSurvey.Builder sum) {
+            byte[] key, byte[] value, RestoreSurveyRequest terms, Function<String, GroupSettings> settings, long nowMs, RestoreSurvey.Builder sum) {
         if (isLike(key, StateKeys.head())) {
             Pauses earlier = PartitionHead.decode(value).pauses();
             Pauses pauses = terms.getPausesDeadlines() ? earlier.pausedAt(terms.getTimeMs()) : earlier;
@@ -53,7 +55,10 @@ public final class StateSurvey {
                 sum.setBeyondRetention(sum.getBeyondRetention() + batch.count());
             }
         } else if (isLike(key, StateKeys.group(0))) {
-            sum.addGroups(StateValues.group(StateKeys.groupOf(key), value).name());
+            String name = StateValues.group(StateKeys.groupOf(key), value).name();
+long keptMs = settings.apply(name).deadLetterRetentionMs();
+sum.addGroups(name);
+if (!terms.getPausesDeadlines()) {sum.putLetterCutoffsMs(StateKeys.groupOf(key), keptMs < 0 ? 0 : nowMs - keptMs);}
         } else if (isLike(key, StateKeys.traits(0))) {
             // The store time is in another row; it is no later than the backup.
             long expired = BatchTraits.decodeAll(value).stream()
@@ -68,6 +73,7 @@ public final class StateSurvey {
             }
         } else if (DeadLetterLayout.isLetter(key)) {
             sum.setDeadLetters(sum.getDeadLetters() + 1);
+if (DeadLetterLayout.letter(key, value).deadMs() <= sum.getLetterCutoffsMsOrDefault(StateKeys.groupOf(key), 0)) {sum.setExpiredLetters(sum.getExpiredLetters() + 1);}
         } else {
             long forgetAtMs = Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
             if (forgetAtMs > terms.getTimeMs() && forgetAtMs <= nowMs) {

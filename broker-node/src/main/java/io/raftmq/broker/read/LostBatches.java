@@ -16,7 +16,12 @@ public final class LostBatches {
         return located.position() >= QueueEntry.LOST_POSITION || group.isLost(located.raftIndex());
     }
 
-    /** Reads the entries of all parcels, so that one retry gets past every lost one among them. */
+    /** Also finds those that nobody has read, at the cost of an index lookup. Every entry of a partition is longer than a tombstone. */
+public static boolean lookUp(QueueEntry located, RaftGroup group) {
+return isKnown(located, group) || group.looksLost(located.raftIndex());
+}
+
+/** Reads the entries of all parcels, so that one retry gets past every lost one among them. */
     static void discover(List<Parcel> parcels, RaftGroup group) {
         for (Parcel parcel : parcels) {
             try {

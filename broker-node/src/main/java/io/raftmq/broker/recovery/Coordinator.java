@@ -84,7 +84,7 @@ public final class Coordinator {
         return repaired;
     }
 
-    /** What is to be done. It changes nothing, except that it repairs corrupt entries of which another survivor has a copy. */
+    /** What is to be done. It changes nothing, except that it copies entries to a survivor whose own are corrupt or missing. */
     public Proposal propose() {
         Optional<RecoveryPlan> interrupted = interrupted();
         if (interrupted.isPresent()) {
@@ -92,6 +92,7 @@ public final class Coordinator {
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
         repairGaps();
+completeBetterLogs();
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -147,7 +148,22 @@ public final class Coordinator {
         }));
     }
 
-    private RecoverySurvey surveyOf(int node) {
+    /** The longest log continues. A survivor that has applied what that one lost gets the rest of it, and continues instead. */
+private void completeBetterLogs() {
+Set<Integer> changed = new HashSet<>();
+for (Copies copies : Copies.of(statuses.keySet().stream().map(this::surveyOf).toList()).values()) {
+copies.source().ifPresent(source -> copies.betterButShorter(source)
+.filter(node -> surveyOf(node).getClusterId().equals(surveyOf(source).getClusterId())).ifPresent(node -> {
+repaired += GapRepair.copyTail(survivor(source), copies.on(source), survivor(node), copies.on(node).getLastIndex());
+changed.add(node);
+}));
+}
+changed.forEach(node -> statuses.put(node, survivor(node).status()));
+}
+
+private Survivor survivor(int node) {return Objects.requireNonNull(survivors.get(node));}
+
+private RecoverySurvey surveyOf(int node) {
         return Objects.requireNonNull(statuses.get(node)).getSurvey();
     }
 

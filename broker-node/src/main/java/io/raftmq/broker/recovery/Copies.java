@@ -1,5 +1,6 @@
 package io.raftmq.broker.recovery;
 
+import io.raftmq.broker.partition.PartitionJumps;
 import io.raftmq.client.wire.proto.RecoveryCopy;
 import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoverySurvey;
@@ -44,7 +45,29 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
         return copy.getUnusable().isEmpty();
     }
 
-    /** The usable copy that has applied most: up to there the history is certain. */
+    /**
+ * Decides about the copies that release 0.2.0 set aside. They are usable unless the partition has continued without them.
+ *
+ * @param knownTerm the partition's term in the metadata
+ */
+Copies revived(long knownTerm) {
+boolean continued = !nodes(copy -> isUsable(copy) && !copy.getRevivable()).isEmpty();
+SortedMap<Integer, RecoveryCopy> decided = new TreeMap<>(byNode);
+decided.replaceAll((node, copy) -> copy.getRevivable() && (continued || knownTerm > copy.getLastTerm() + PartitionJumps.TERMS / 2)
+? copy.toBuilder().setUnusable("an earlier recovery set it aside").setCorrupt(true).build() : copy);
+return new Copies(decided);
+}
+
+/** A node that would lose less than the source, and lacks only the end of the source's log. */
+Optional<Integer> betterButShorter(int source) {
+RecoveryCopy log = on(source);
+return nodes(copy -> isUsable(copy) && copy.getMember() && copy.getRevivable() == log.getRevivable()
+&& copy.getLoss().getUnappliedEntries() < log.getLoss().getUnappliedEntries()
+&& copy.getLastIndex() < log.getLastIndex() && contains(log, copy.getLastIndex(), copy.getLastTerm()))
+.stream().max(Comparator.comparingLong(node -> on(node).getAppliedIndex()));
+}
+
+/** The usable copy that has applied most: up to there the history is certain. */
     Optional<RecoveryCopy> mostApplied() {
         return byNode.values().stream()
                 .filter(Copies::isUsable)
@@ -57,7 +80,7 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
      */
     Optional<Integer> source() {
         return mostApplied()
-                .flatMap(certain -> nodes(copy -> isUsable(copy) && contains(copy, certain)).stream()
+                .flatMap(certain -> nodes(copy -> isUsable(copy) && contains(copy, certain.getAppliedIndex(), certain.getAppliedTerm())).stream()
                         .max(Comparator.comparingLong((Integer node) -> on(node).getLastTerm())
                                 .thenComparingLong(node -> on(node).getLastIndex())
                                 .thenComparing(node -> on(node).getMember())
@@ -83,13 +106,13 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
                 .orElse(0);
     }
 
-    private static boolean contains(RecoveryCopy copy, RecoveryCopy certain) {
+    private static boolean contains(RecoveryCopy copy, long index, long indexTerm) {
         long term = -1;
         for (RecoveryTerm run : copy.getTermsList()) {
-            if (run.getFirstIndex() <= certain.getAppliedIndex()) {
+            if (run.getFirstIndex() <= index) {
                 term = run.getTerm();
             }
         }
-        return copy.getLastIndex() >= certain.getAppliedIndex() && term == certain.getAppliedTerm();
+        return copy.getLastIndex() >= index && term == indexTerm;
     }
 }

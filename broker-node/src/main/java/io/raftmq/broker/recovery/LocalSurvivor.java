@@ -128,7 +128,8 @@ public final class LocalSurvivor implements Survivor {
         if (group.getCopiedAgainList().contains(node())) {
             store.erase(id);
         } else if (group.getUsableList().contains(node())) {
-            Losses.giveUp(store, id, voters);
+            store.revive(id);
+Losses.giveUp(store, id, voters);
         }
         if (group.getSetAsideList().contains(node())) {
             store.setAside(id);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.recovery;
 
+import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.client.wire.proto.RecoveryLoss;
@@ -76,7 +77,10 @@ final class Losses {
         });
     }
 
-    private static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex, StateWriter out) {
+    /** The consumer groups as they will be once this node's log is committed up to {@code lastIndex}. */
+static GroupStandings groups(StoppedStore store, GroupId id, long lastIndex) {return partition(store, id, lastIndex, DRY_RUN).groups();}
+
+private static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex, StateWriter out) {
         PartitionSalvage salvage = new PartitionSalvage(store.state(id));
         store.unapplied(id, lastIndex, entry -> salvage.replay(entry.index(), entry.term(), entry.payload(), out));
         return salvage;

@@ -80,14 +80,14 @@ final class Planner {
         }
         RecoveryPlan.Builder plan = RecoveryPlan.newBuilder()
                 .setOldClusterId(metadata.getClusterId())
-                .addAllLostNodes(lost);
+                .addAllLostNodes(lost).addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
         surveys.values().forEach(survey -> plan.addSurvivors(survivor(survey)));
         plan.addGroups(
                 group(RecoveryPlacement.getDefaultInstance(), Objects.requireNonNull(copies.remove(GroupId.METADATA))));
         Set<Long> topics = new HashSet<>();
         for (RecoveryPlacement placement : metadata.getPartitionsList()) {
             Copies found = copies.remove(new GroupId(placement.getTopicUid(), placement.getPartition()));
-            plan.addGroups(group(placement, found == null ? Copies.NONE : found));
+            plan.addGroups(group(placement, found == null ? Copies.NONE : found.revived(placement.getTerm())));
             topics.add(placement.getTopicUid());
         }
         copies.forEach((id, found) -> {
@@ -100,7 +100,7 @@ final class Planner {
             }
         });
         if (metadata.getFeatureLevel() < FeatureLevel.LOST_ENTRIES
-                && surveys.values().stream().anyMatch(Planner::hasGaps)) {
+                && (surveys.values().stream().anyMatch(Planner::hasGaps) || plan.getGroupsList().stream().anyMatch(RecoveryGroup::hasLoss))) {
             plan.setRaisedLevel(FeatureLevel.LOST_ENTRIES);
         }
         String id = ClusterLineage.successor(
@@ -113,7 +113,7 @@ final class Planner {
     }
 
     private static boolean hasGaps(RecoverySurvey survey) {
-        return survey.getCopiesList().stream().anyMatch(RecoveryCopy::hasLoss);
+        return survey.getCopiesList().stream().anyMatch(copy -> copy.hasLoss() && !copy.getRevivable());
     }
 
     private RecoverySurvivor survivor(RecoverySurvey survey) {
@@ -162,7 +162,7 @@ final class Planner {
         List<Integer> whole = members.stream()
                 .filter(node -> !found.on(node).getMayHaveLostEntries())
                 .toList();
-        boolean majority = members.contains(source)
+        boolean majority = members.contains(source) && !log.getRevivable()
                 && log.getLoss().getUnappliedEntries() == 0
                 && isMajority(whole, log.getVotersList())
                 && (log.getOldVotersCount() == 0 || isMajority(whole, log.getOldVotersList()));

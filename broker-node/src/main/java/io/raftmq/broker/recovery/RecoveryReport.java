@@ -62,7 +62,10 @@ public final class RecoveryReport {
                     "LOST: no survivor can read these entries. They are given up, and consumers skip their messages.%n"
                             .formatted());
         }
-        if (plan.getRaisedLevel() > 0) {
+        if (plan.getAdoptedCount() > 0) {
+text.append("The metadata has lost these consumer groups, which are registered again with their progress; check their settings: %s%n".formatted(String.join(", ", ForgottenGroups.names(plan))));
+}
+if (plan.getRaisedLevel() > 0) {
             text.append(
                     "Giving up entries raises the feature level to %d, so older releases can no longer run this cluster.%n"
                             .formatted(plan.getRaisedLevel()));
@@ -75,7 +78,8 @@ public final class RecoveryReport {
         plan.getLostNodesList().forEach(json.putArray("lostNodes")::add);
         survivors(plan).forEach(json.putArray("survivors")::add);
         json.put("raisedFeatureLevel", plan.getRaisedLevel());
-        ArrayNode partitions = json.putArray("partitions");
+        ForgottenGroups.names(plan).forEach(json.putArray("groupsRegisteredAgain")::add);
+ArrayNode partitions = json.putArray("partitions");
         for (RecoveryGroup group : plan.getGroupsList()) {
             ObjectNode row = isMetadata(group)
                     ? json.putObject("metadata")

@@ -1,5 +1,6 @@
 package io.raftmq.broker.recovery;
 
+import io.raftmq.client.wire.proto.RecoveryConsumer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.identity.Identity;
@@ -51,7 +52,8 @@ final class Surveys {
             }
             survey.addCopies(copy);
         }
-        return survey.build();
+        List<RecoveryConsumer> consumers = survey.getConsumersList().stream().distinct().toList();
+return survey.clearConsumers().addAllConsumers(consumers).build();
     }
 
     private static void readState(
@@ -66,10 +68,13 @@ final class Surveys {
         if (id.equals(GroupId.METADATA)) {
             MetadataSalvage metadata = Losses.metadata(store, copy.getLastIndex());
             describe(metadata.image(), survey.setNextTopicUid(metadata.firstUncertainUid()));
+survey.addAllKnownGroups(metadata.knownGroups()).setSubscriptionFloor(metadata.certainFloor());
         } else {
             PartitionMachine partition = new PartitionMachine(PartitionLimits.DEFAULT);
             partition.load(store.state(id));
             copy.setEndOffset(partition.endOffset()).setTimeMs(partition.groupTimeMs());
+copy.setRevivable(store.isRevivable(id));
+survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), Losses.groups(store, id, copy.getLastIndex())));
         }
     }
 

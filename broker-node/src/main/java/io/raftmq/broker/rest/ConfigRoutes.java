@@ -10,7 +10,7 @@ import java.util.Set;
 /** Node settings and rebalancing. */
 final class ConfigRoutes {
     private static final String PLAN = "moves:[RebalanceMove] nodes:[NodeLoad] skippedPartitions:int";
-    private static final String PROGRESS = "queued:int moving:int";
+    private static final String PROGRESS = "queued:int moving:int waiting:[text]";
 
     private ConfigRoutes() {}
 

@@ -21,8 +21,7 @@ import java.util.function.Predicate;
  * @param registered the groups that are subscribed to it, whether they have begun to read or not
  */
 public record Audience(String topic, Predicate<String> subscribes, List<ConsumerGroup> registered) {
-    /** Begins the name of the group whose offsets are a migration's checkpoints. It writes the messages, and consumes none. */
-    public static final String MIRROR_GROUP_PREFIX = "raftmq-migrate-";
+    
 
     /** Every topic's audience, by uid. */
     public static Map<Long, Audience> byTopic(MetadataImage image) {
@@ -59,7 +58,7 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
         Predicate<String> subscribes = Subscribers.of(image, topicUid);
         return name -> image.group(name)
                 .map(group -> group.classic() || subscribes.test(name))
-                .orElseGet(() -> subscribes.test(name) && !name.startsWith(MIRROR_GROUP_PREFIX));
+                .orElseGet(() -> subscribes.test(name) && !name.startsWith(MirrorGroups.PREFIX));
     }
 
     /**
@@ -68,7 +67,7 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
      */
     long consumedOffset(PartitionMachine machine) {
         Map<String, Long> positions = positions(machine);
-        return positions.isEmpty() || !registered.stream().allMatch(group -> positions.containsKey(group.name()))
+        return positions.isEmpty() || MirrorGroups.hasUnmovedGroups(machine) || !registered.stream().allMatch(group -> positions.containsKey(group.name()))
                 ? machine.logStartOffset()
                 : Collections.min(positions.values());
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.runtime;
 
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
@@ -343,7 +344,13 @@ public final class LeaderContext {
         return LostBatches.isKnown(machine.messages().located(batch), group);
     }
 
-    /** Logs and counts that a consumer group goes past lost messages. */
+    /** Whether the message that took a dedupe key was in an entry that was given up. */
+public boolean wasGivenUp(KeyedMessage message) {
+QueueEntry batch = machine.stories().entryOf(message);
+return batch != null && LostBatches.lookUp(machine.messages().located(batch), group);
+}
+
+/** Logs and counts that a consumer group goes past lost messages. */
     public void skippedLost(String consumerGroup, long firstOffset, long count) {
         LOG.warn(
                 "group {}: consumer group {} skips offsets {} to {}, which were lost with a corrupt entry",

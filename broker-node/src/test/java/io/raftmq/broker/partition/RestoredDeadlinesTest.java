@@ -82,11 +82,11 @@ class RestoredDeadlinesTest {
             rows.addKeys(ByteString.copyFrom(key)).addValues(ByteString.copyFrom(value));
             return true;
         });
-        RestoreSurvey unpaused = StateSurvey.count(rows.build(), p.now + AWAY);
+        RestoreSurvey unpaused = StateSurvey.count(rows.build(), group -> p.settings, p.now + AWAY);
         assertThat(List.of(unpaused.getMessages(), unpaused.getDeadLetters(), unpaused.getTransactions()))
                 .containsExactly(3L, 1L, 1L);
         assertThat(expiring(unpaused)).containsExactly(3L, 1L, 1L);
-        assertThat(expiring(StateSurvey.count(rows.setPausesDeadlines(true).build(), p.now + AWAY)))
+        assertThat(expiring(StateSurvey.count(rows.setPausesDeadlines(true).build(), group -> p.settings, p.now + AWAY)))
                 .containsExactly(1L, 1L, 0L);
     }
 

@@ -77,7 +77,7 @@ final class MoveCalls {
 
     MoveProgress progress() {
         PlanRebalanceResponse answer = ask(true);
-        return new MoveProgress(answer.getQueued(), answer.getMoving());
+        return new MoveProgress(answer.getQueued(), answer.getMoving(), List.copyOf(answer.getWaitingList()));
     }
 
     private PlanRebalanceResponse ask(boolean progressOnly) {

@@ -69,7 +69,7 @@ public final class CliModels {
     }
 
     public static Object topic(TopicDescription topic, List<PartitionUsage> usage) {
-        return new Usage(usage).addedTo(topic).json();
+        return new Usage(usage).addedTo(Descriptions.topic(topic)).json();
     }
 
     public static Object groupSettings(GroupSettings settings) {

@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import java.util.stream.Collectors;
 import io.raftmq.client.Admin;
 import io.raftmq.client.MoveProgress;
 import io.raftmq.client.RaftMqClient;
@@ -82,8 +83,8 @@ final class RebalanceRun {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"
-                        : Counts.of(progress.moving(), "partition") + " moving, " + progress.queued() + " queued",
-                Json.map("queued", progress.queued(), "moving", progress.moving()));
+                        : Counts.of(progress.moving(), "partition") + " moving, " + progress.queued() + " queued" + progress.waiting().stream().map(why -> "\n  " + why).collect(Collectors.joining()),
+                Json.map("queued", progress.queued(), "moving", progress.moving(), "waiting", progress.waiting()));
     }
 
     static Shown shown(RebalancePlan plan) {

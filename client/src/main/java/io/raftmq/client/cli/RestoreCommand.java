@@ -87,7 +87,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--allow-incomplete",
             description =
-                    "Accept a backup that lacks partitions, or has only older copies of them, and a topic without its retry topics")
+                    "Accept a backup that lacks partitions, or has only older copies of them, a topic without its retry topics, and expiry below feature level 4")
     private boolean allowIncomplete;
 
     RestoreCommand(RootCommand root) {
@@ -105,8 +105,8 @@ final class RestoreCommand implements Callable<Integer> {
             BackupCalls cluster = ((ClusterAdmin) client.admin()).backups();
             RestorePlan plan = RestorePlan.of(backups, manifest, cluster, options);
             confirmation.require(root, RestorePlanText.of(plan));
-            backups.verify(manifest, plan.partitions(), paced);
-            new RestoreRun(cluster, backups, plan, paced).run();
+            
+            new RestoreRun(cluster, backups, plan, paced).verifyAndRun(root::warn);
             List<String> names =
                     plan.topics().stream().map(each -> each.create().getName()).toList();
             root.print(Shown.of(

@@ -35,8 +35,7 @@ final class RestorePlanText {
             table.row(
                     each.source().getName(),
                     create.getName(),
-                    create.getPartitions(),
-                    copies,
+                    partitions(plan, each), copies,
                     Units.text(kept),
                     Transfer.size(bytes));
             topics.add(Json.map(
@@ -89,7 +88,7 @@ final class RestorePlanText {
                         "holding",
                         counts == null ? null : holding(counts),
                         "expiring",
-                        counts == null ? null : expiring(plan, counts),
+                        counts == null ? null : expiring(counts),
                         "room",
                         plan.room().entrySet().stream()
                                 .map(node -> Json.map("node", node.getKey(), "bytes", node.getValue()))
@@ -121,14 +120,15 @@ final class RestorePlanText {
                 + Counts.of(counts.getTransactions(), "open transaction")
                 + "\nexpiring: " + Counts.of(counts.getBeyondRetention(), "message") + " by retention time, at least "
                 + counts.getBeyondTimeToLive() + " by time to live, "
-                + (plan.pausesDeadlines() ? "" : "up to ") + Counts.of(expiringLetters(plan, counts), "dead letter")
+                 + Counts.of(counts.getExpiredLetters(), "dead letter")
                 + ", " + Counts.of(counts.getExpiredTransactions(), "transaction") + ", "
                 + Counts.of(counts.getExpiredKeys(), "claim or dedupe key", "claims or dedupe keys");
     }
 
-    private static long expiringLetters(RestorePlan plan, RestoreSurvey counts) {
-        return plan.pausesDeadlines() ? 0 : counts.getDeadLetters();
-    }
+    private static String partitions(RestorePlan plan, RestorePlan.Target topic) {
+int chosen = topic.source().getName().equals(plan.options().topic()) ? plan.options().partitions().size() : 0;
+return (chosen == 0 ? "" : chosen + " of ") + topic.create().getPartitions();
+}
 
     private static Map<String, @Nullable Object> holding(RestoreSurvey counts) {
         return Json.map(
@@ -140,14 +140,14 @@ final class RestorePlanText {
                 counts.getTransactions());
     }
 
-    private static Map<String, @Nullable Object> expiring(RestorePlan plan, RestoreSurvey counts) {
+    private static Map<String, @Nullable Object> expiring( RestoreSurvey counts) {
         return Json.map(
                 "byRetention",
                 counts.getBeyondRetention(),
                 "byTimeToLive",
                 counts.getBeyondTimeToLive(),
                 "deadLetters",
-                expiringLetters(plan, counts),
+                counts.getExpiredLetters(),
                 "transactions",
                 counts.getExpiredTransactions(),
                 "keys",

@@ -106,7 +106,8 @@ final class TopicCommand {
             if (details && usage == null) {
                 root.warn("offsets, sizes and groups need an administrator, and brokers that report them");
             }
-            root.print(usage == null ? Descriptions.topic(topic) : usage.addedTo(topic));
+            Shown described = InheritedPolicy.describe(client.admin(), topic);
+root.print(usage == null ? described : usage.addedTo(described));
         }
         return ExitCodes.OK;
     }

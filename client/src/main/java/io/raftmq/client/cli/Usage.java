@@ -106,8 +106,7 @@ final class Usage {
     }
 
     /** The topic's description with these figures added. */
-    Shown addedTo(TopicDescription topic) {
-        Shown described = Descriptions.topic(topic);
+    Shown addedTo(Shown described) {
         Table offsets = new Table("PARTITION", "START", "END", "MESSAGES", "BYTES");
         List<Object> offsetRows = new ArrayList<>();
         long messages = 0;

@@ -1,5 +1,6 @@
 package io.raftmq.client.objectstore;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -20,11 +21,11 @@ public record AccessKeys(String id, String secret, String token, Instant expiry)
         JsonNode json;
         try {
             json = new ObjectMapper().readTree(text);
-        } catch (IOException e) {
-            throw new IOException("the response is not JSON");
+        } catch (JsonProcessingException e) {
+throw new IOException("the response is not JSON" + (e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr()));
         }
         JsonNode fields = json.has("Credentials") ? json.get("Credentials") : json;
-        return fromFields(name -> fields.path(name).asText(""));
+        return fromFields(name -> fields.path(name).asText("").strip());
     }
 
     /** @param field returns an empty text for a missing field */
@@ -40,7 +41,7 @@ public record AccessKeys(String id, String secret, String token, Instant expiry)
                     id,
                     secret,
                     first(field, "SessionToken", "Token", "SecurityToken"),
-                    expiry.isEmpty() ? Instant.MAX : Instant.parse(expiry));
+                    expiry.isEmpty() ? Instant.MAX : Instant.parse(expiry.replaceFirst(" ", "T").replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2")));
         } catch (DateTimeParseException e) {
             throw new IOException("the response's Expiration is not a time like 2030-01-31T12:00:00Z", e);
         }

@@ -38,11 +38,11 @@ public record KeySettings(
         RoleKeys roles = new RoleKeys(environment, endpoint, timeout);
         KeySource keys = switch (name) {
             case "env" ->
-                () -> fromLines(Stream.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
-                        .map(variable -> environment.getOrDefault(variable, "")));
+                () -> KeysFile.of(Stream.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
+                        .map(variable -> environment.getOrDefault(variable, "").strip()).toList());
             case "file" ->
-                () -> fromLines(TextFiles.decode(TextFiles.bytes(Objects.requireNonNull(file), 16 << 10))
-                        .lines());
+                () -> KeysFile.parse(TextFiles.decode(TextFiles.bytes(Objects.requireNonNull(file), 16 << 10))
+                        );
             case "web-identity" -> roles.webIdentity(region);
             case "container" -> roles.container();
             case "instance" -> roles.instance();
@@ -58,15 +58,6 @@ public record KeySettings(
         return cached;
     }
 
-    private static AccessKeys fromLines(Stream<String> lines) {
-        List<String> keys =
-                lines.map(String::strip).takeWhile(line -> !line.isEmpty()).toList();
-        require(
-                keys.size() == 2 || keys.size() == 3,
-                "S3 needs an access key id and a secret key: put them on two lines of --s3-keys-file,"
-                        + " or in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a source with --s3-credentials");
-        return new AccessKeys(keys.get(0), keys.get(1), keys.size() > 2 ? keys.get(2) : "", Instant.MAX);
-    }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {

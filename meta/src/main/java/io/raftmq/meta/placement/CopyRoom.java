@@ -44,13 +44,12 @@ final class CopyRoom {
     MetaException refusal(String what, Partition partition, Node node) {
         return new MetaException(
                 ErrorCode.INVALID_PLACEMENT,
-                what + ": "
-                        + DiskRoom.shortfall(
-                                node.id(),
-                                needed(partition, node),
-                                reports.space(node.id()).roomBytes())
-                        + "; add disk space or a node, or shorten retention");
-    }
+                what + ": " + shortfall(partition, node) + "; add disk space or a node, or shorten retention");
+}
+
+String shortfall(Partition partition, Node node) {
+return DiskRoom.shortfall(node.id(), isCounted(partition, node) ? missing(partition, node.id()) : needed(partition, node), reports.space(node.id()).roomBytes());
+}
 
     private static boolean isCounted(Partition partition, Node node) {
         return partition.replicas().contains(node.replica())
@@ -61,7 +60,7 @@ final class CopyRoom {
         return promised.getOrDefault(node.id(), 0L) + missing(partition, node.id());
     }
 
-    private long missing(Partition partition, int node) {
+    long missing(Partition partition, int node) {
         return Math.max(0, size(partition) - reports.space(node).bytesOf(partition.id()));
     }
 

@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.meta.model.MetadataImage;
@@ -34,7 +36,9 @@ public final class MetadataSalvage {
     private final ImageDraft draft;
     private final Replay replay;
     private final Set<Long> deleted = new HashSet<>();
-    private long firstUncertainUid = Long.MAX_VALUE;
+    private final Set<String> deletedGroups = new HashSet<>();
+private long firstUncertainUid = Long.MAX_VALUE;
+private long certainFloor = Long.MAX_VALUE;
 
     public MetadataSalvage(MetadataImage image) {
         draft = new ImageDraft(image);
@@ -44,7 +48,7 @@ public final class MetadataSalvage {
     /** Applies an entry, which may be a {@link Tombstone}. */
     public void apply(ByteBuffer payload, long index) {
         if (Tombstone.is(payload)) {
-            firstUncertainUid = firstUncertainUid();
+            firstUncertainUid = firstUncertainUid(); certainFloor = certainFloor();
             return;
         }
         MetaEntry entry = EntryCodec.decode(payload, index, FeatureLevel.SUPPORTED);
@@ -56,7 +60,8 @@ public final class MetadataSalvage {
             if (record.hasTopicDeleted()) {
                 deleted.add(record.getTopicDeleted().getUid());
             }
-            if (record.hasTopicCreated()) { // the deletion that freed its name may be lost
+            if (record.hasGroupDeleted()) {deletedGroups.add(record.getGroupDeleted().getName());}
+if (record.hasTopicCreated()) { // the deletion that freed its name may be lost
                 image().topic(record.getTopicCreated().getTopic().getName()).ifPresent(draft::removeTopic);
             }
             try {
@@ -71,7 +76,17 @@ public final class MetadataSalvage {
                 cluster.withIndex(index).withFeatureLevel(Math.max(cluster.featureLevel(), entry.getFeatureLevel())));
     }
 
-    private boolean hasLoss() {
+    /** A consumer group with no higher version that the image lacks was deleted. */
+public long certainFloor() {return Math.min(certainFloor, draft.cluster().subscriptionFloor());}
+
+/** The consumer groups that exist, or were deleted after a loss. */
+public SortedSet<String> knownGroups() {
+SortedSet<String> known = new TreeSet<>(deletedGroups);
+known.addAll(image().groups().keySet());
+return known;
+}
+
+private boolean hasLoss() {
         return firstUncertainUid != Long.MAX_VALUE;
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.placement.MoveWaits;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceResponse;
@@ -42,7 +43,7 @@ final class MoveQueueRules {
                 .toList();
         long begun = moving.stream().filter(image.queuedMoves()::containsKey).count();
         PlanRebalanceResponse.Builder answer = PlanRebalanceResponse.newBuilder()
-                .setMoving(moving.size())
+                .setMoving(moving.size()).addAllWaiting(new MoveWaits(image, reports).reasons())
                 .setQueued(image.queuedMoves().size() - (int) begun);
         if (!request.getProgressOnly()) {
             new Rebalancer(image, reports).plan(MAX_MOVES, answer);

@@ -75,7 +75,7 @@ final class PartitionRestoreRules {
         Bounds.range("backup_term", request.getBackupTerm(), 0, MAX_TERM);
         GroupId id = topic.group(request.getPartition());
         long term = Math.max(image.partition(id).orElseThrow().term(), request.getBackupTerm()) + TERM_JUMP;
-        Placer placer = new Placer(image, reports);
+        Placer placer = new Placer(image, reports, request.getWithoutRoomList());
         Bounds.check(placer.alive() > 0, "no node can take replicas");
         int wanted = topic.config().replicationFactor();
         List<Replica> voters =

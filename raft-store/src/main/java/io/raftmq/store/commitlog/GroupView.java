@@ -158,7 +158,10 @@ public final class GroupView implements GroupLog {
         return kind == null ? read(entry).kind() : kind;
     }
 
-    @Override
+    /** See {@link RecordReader#length}. */
+public int length(long entry) {return reader.length(index, entry);}
+
+@Override
     public LogSlice slice(long entry) {
         return reader.slice(index, entry);
     }

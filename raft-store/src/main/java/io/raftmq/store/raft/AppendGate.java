@@ -9,7 +9,7 @@ public interface AppendGate {
     /**
      * Whether the replica may take a request of its leader now.
      *
-     * @param bytes of the entries; 0 for a probe or the offer of a first snapshot
+     * @param bytes of the entries, or by which a snapshot exceeds the log that it replaces; 0 for a probe
      * @param committed whether the group has already committed them without this replica
      */
     boolean admits(GroupId group, long bytes, boolean committed);

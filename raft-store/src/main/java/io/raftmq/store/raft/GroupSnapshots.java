@@ -37,6 +37,7 @@ final class GroupSnapshots implements SnapshotStorage {
     private final GroupLog log;
     private final ConfigurationHistory configurations;
     private final Path fetchInto;
+private final SnapshotRoom room;
     private final Executor pool;
     private final StepExecutor whereabouts;
     private volatile SnapshotMark mark;
@@ -73,8 +74,7 @@ final class GroupSnapshots implements SnapshotStorage {
             GroupLog log,
             ConfigurationHistory configurations,
             SnapshotMark mark,
-            Path fetchInto,
-            Executor pool,
+            Path fetchInto, SnapshotRoom room, Executor pool,
             StepExecutor whereabouts) {
         this.group = group;
         this.address = address;
@@ -83,7 +83,7 @@ final class GroupSnapshots implements SnapshotStorage {
         this.log = log;
         this.configurations = configurations;
         this.mark = mark;
-        this.fetchInto = fetchInto;
+        this.fetchInto = fetchInto;this.room = room;
         this.pool = pool;
         this.whereabouts = whereabouts;
     }
@@ -231,7 +231,7 @@ final class GroupSnapshots implements SnapshotStorage {
 
     @Override
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
-        SnapshotFetch fetch = SnapshotFetch.from(uri, options, group, fetchInto, pool, whereabouts);
+        SnapshotFetch fetch = SnapshotFetch.from(uri, options, group, fetchInto, room, pool, whereabouts);
         if (fetch != null) {
             fetch.start();
         }

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.Tombstone;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -49,6 +50,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final LostEntries lost;
     private final GroupLogStorage storage;
     private final GroupSnapshots snapshots;
+private final SnapshotRoom snapshotRoom;
     private final ConfigurationHistory history;
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
@@ -107,14 +109,15 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 new Membership(options.initialVoters(), Set.of()),
                 changed -> delivery.post(() -> listener.onMembership(changed)));
         PeerAddress self = host.options().self();
-        this.snapshots = new GroupSnapshots(
+        this.snapshotRoom = new SnapshotRoom(options.id(), gate, log::bytes, host.options().directory().toFile());
+this.snapshots = new GroupSnapshots(
                 options.id(),
                 self.host() + ":" + self.port(),
                 host.state(),
                 log,
                 history,
                 mark,
-                host.options().directory().resolve("incoming").resolve(options.id() + ".state"),
+                host.options().directory().resolve("incoming").resolve(options.id() + ".state"), snapshotRoom,
                 host.pool(),
                 whereabouts);
         this.reads = new RepairingReads(host, this, log, this::latestMembership, this::transferToHolder);
@@ -198,8 +201,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (quarantined.get() || (request instanceof AppendEntriesRequest append && !divergence.accepts(append))) {
             return "this replica is quarantined";
         }
-        // A later snapshot replaces the log, and so makes room.
-        if (request instanceof InstallSnapshotRequest && log.bytes() == 0 && !gate.admits(id(), 0, true)) {
+        if (request instanceof InstallSnapshotRequest && !snapshotRoom.admitsOffer()) {
             return "this node has no room for the replica";
         }
         return admission.refusal(request);
@@ -274,7 +276,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         return lost.isKnown(index);
     }
 
-    LostEntries lostEntries() {
+    @Override
+public boolean looksLost(long index) {return log.length(index) == Tombstone.BYTES;}
+
+LostEntries lostEntries() {
         return lost;
     }
 

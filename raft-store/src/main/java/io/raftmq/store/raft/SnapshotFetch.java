@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import java.nio.file.Files;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
@@ -29,7 +30,8 @@ final class SnapshotFetch extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
 
     private final GroupId group;
-    private final RemoteFileCopier remote;
+    private final RemoteFileCopier remote = new RemoteFileCopier();
+private final SnapshotRoom room;
     private final Path file;
     private final Executor pool;
     private final StepExecutor whereabouts;
@@ -38,9 +40,9 @@ final class SnapshotFetch extends SnapshotCopier {
     private volatile boolean cancelled;
     private @Nullable Session session;
 
-    private SnapshotFetch(GroupId group, RemoteFileCopier remote, Path file, Executor pool, StepExecutor whereabouts) {
+    private SnapshotFetch(GroupId group, Path file, SnapshotRoom room, Executor pool, StepExecutor whereabouts) {
         this.group = group;
-        this.remote = remote;
+        this.room = room;
         this.file = file;
         this.pool = pool;
         this.whereabouts = whereabouts;
@@ -51,12 +53,30 @@ final class SnapshotFetch extends SnapshotCopier {
             String uri,
             SnapshotCopierOptions options,
             GroupId group,
-            Path file,
+            Path file, SnapshotRoom room,
             Executor pool,
             StepExecutor whereabouts) {
-        RemoteFileCopier remote = new RemoteFileCopier();
-        return remote.init(uri, null, options) ? new SnapshotFetch(group, remote, file, pool, whereabouts) : null;
-    }
+        SnapshotFetch fetch = new SnapshotFetch(group, file, room, pool, whereabouts);
+return fetch.remote.init(uri, fetch::beforeRead, options) ? fetch : null;
+}
+
+/** JRaft's throttle, which it calls under the session's lock. */
+private long beforeRead(long bytes) {
+if (!cancelled && !fits(false)) {
+cancelled = true;
+pool.execute(this::cancel);
+}
+return bytes;
+}
+
+private boolean fits(boolean complete) {
+long downloaded = file.toFile().length();
+boolean fits = room.admits(downloaded, complete);
+if (!fits) {
+LOG.warn("{}: a snapshot of at least {} bytes does not fit, and waits for disk space", group, downloaded);
+}
+return fits;
+}
 
     @Override
     public void start() {
@@ -98,15 +118,17 @@ final class SnapshotFetch extends SnapshotCopier {
 
     private void fetch() {
         try {
-            SnapshotMeta mark = mark();
-            if (mark != null && fetchState()) {
+            SnapshotMeta mark = room.begin() ? mark() : null;
+if (mark != null && fetchState() && fits(true)) {
                 StateFile state = StateFile.verified(file, group);
                 if (state.appliedIndex() < mark.getLastIncludedIndex()) {
                     throw new StateException("the fetched state ends at " + state.appliedIndex()
                             + ", before the snapshot index " + mark.getLastIncludedIndex());
                 }
                 fetched = new FetchedSnapshot(mark, state, file);
-            }
+            } else if (isOk()) {
+setError(RaftError.EINTERNAL, "this node has no room for the snapshot");
+}
         } catch (StateException | IOException | UncheckedIOException e) {
             LOG.warn("{}: fetching a snapshot failed and will be retried", group, e);
             setError(RaftError.EINTERNAL, "fetching the snapshot failed: %s", e.getMessage());
@@ -115,13 +137,18 @@ final class SnapshotFetch extends SnapshotCopier {
             setError(RaftError.EINTR, "interrupted");
         } finally {
             if (fetched == null) {
+discard();
                 whereabouts.fetched();
             }
             over.countDown();
         }
     }
 
-    private @Nullable SnapshotMeta mark() throws InterruptedException, InvalidProtocolBufferException {
+    private void discard() {
+try {Files.deleteIfExists(file);} catch (IOException e) {LOG.warn("{}: a partial snapshot could not be deleted", group, e);}
+}
+
+private @Nullable SnapshotMeta mark() throws InterruptedException, InvalidProtocolBufferException {
         ByteBufferCollector bytes = ByteBufferCollector.allocate();
         if (!finished(remote.startCopy2IoBuffer(OfferedSnapshot.MARK, bytes, null))) {
             return null;

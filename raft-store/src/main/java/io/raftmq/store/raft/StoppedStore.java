@@ -99,7 +99,7 @@ public final class StoppedStore implements AutoCloseable {
                 highestTerm = Math.max(highestTerm, commitLog.votes().read(id).term());
             }
             SnapshotMark mark = SnapshotMark.read(state, id);
-            Optional<String> damage = SetAsideMark.isOn(state, id)
+            Optional<String> damage = SetAsideMark.isOn(state, id) && !isRevivable(id)
                     ? Optional.of("an earlier recovery set it aside")
                     : QuarantineMark.read(state, id)
                             .or(() -> StartCheck.unusableState(state.group(id), mark, commitLog.group(id)));
@@ -262,7 +262,13 @@ public final class StoppedStore implements AutoCloseable {
         new JoinPoint(term, 0).write(state, id);
     }
 
-    /** The replica is never started or erased from now on. */
+    /** Whether release 0.2.0 set the replica aside. {@link #replica} ignores that mark. */
+public boolean isRevivable(GroupId id) {return SetAsideMark.isRevivable(state, id);}
+
+/** Lets such a replica start again. */
+public void revive(GroupId id) {if (isRevivable(id)) {SetAsideMark.remove(state, id);}}
+
+/** The replica is never started or erased from now on. */
     public void setAside(GroupId id) {
         SetAsideMark.write(state, id);
     }

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,7 +98,8 @@ class TrimTest {
     }
 
     @Test
-    void aFollowerThatWasAwayForATrimIsCaughtUpBySnapshot() throws IOException {
+    void aFollowerThatWasAwayForATrimIsCaughtUpBySnapshotOnceItHasRoom() throws IOException {
+trimEverywhere(last); // so that the snapshot frees next to nothing
         StoreNode away = cluster.follower(GROUP);
         away.close();
         long meanwhile = cluster.propose(GROUP, 500, "meanwhile ");
@@ -108,7 +110,13 @@ class TrimTest {
                 Await.until("the trim", () -> node.group(GROUP).firstIndex() == meanwhile - 50);
             }
         }
-        away.open().start(GROUP, cluster.addresses());
+        AtomicBoolean full = new AtomicBoolean(true);
+AtomicInteger refusals = new AtomicInteger();
+away.open().store().appendGate((group, bytes, committed) -> bytes == 0 || !full.get() || refusals.incrementAndGet() < 0);
+away.start(GROUP, cluster.addresses());
+Await.until("the refusals", () -> refusals.get() > 1);
+assertThat(away.applier(GROUP).replacements).hasValue(0);
+full.set(false);
         long next = cluster.propose(GROUP, 10, "later ");
         cluster.awaitApplied(GROUP, next);
         Await.until("the snapshot", () -> away.applier(GROUP).replacements.get() >= 1);

@@ -71,7 +71,7 @@ final class KeyedDecider {
     Decision<Produced> store(CheckedBatch batch, SendTerms terms, long time) {
         long windowMs = terms.dedupeWindowMs();
         forget(batch.header().count(), time); // before they are looked up: what is found must still be there then
-        List<Sifted> sifted = sift(batch.traits(), batch.header(), windowMs, time);
+        List<Sifted> sifted = sift(batch.traits(), batch.header(), terms, time);
         Produced unsure = undecided(sifted);
         if (unsure != null) {
             return new Decision.Done<>(unsure);
@@ -147,13 +147,13 @@ final class KeyedDecider {
         return new Decision.Await<>(pipeline.append(record, time), answer);
     }
 
-    private List<Sifted> sift(BatchTraits traits, BatchHeader header, long windowMs, long time) {
+    private List<Sifted> sift(BatchTraits traits, BatchHeader header, SendTerms terms, long time) {
         PartitionState view = pipeline.view();
         List<KeyHash> keys = new ArrayList<>(header.count());
         for (int slot = 0; slot < header.count(); slot++) {
             keys.add(KeyedMessages.keyOf(traits.get(slot)));
         }
-        return Sieve.sift(keys, view.keyed.table()::find, time, windowMs, view.head.endOffset());
+        return Sieve.sift(keys, view.keyed.table()::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
     }
 
     private static List<Slot> slots(List<Sifted> sifted) {

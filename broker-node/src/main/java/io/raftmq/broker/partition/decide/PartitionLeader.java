@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import java.util.function.Predicate;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -199,8 +201,13 @@ public final class PartitionLeader {
     /** As {@link #decideHalf}, or without terms {@link #decideProduce}; timed and half messages record their owner. */
     public Decision<Produced> decideSend(
             CheckedBatch batch, @Nullable TransactionTerms terms, long dedupeWindowMs, String owner, long nowMs) {
-        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner), nowMs);
-    }
+        return decideSend(batch, terms, dedupeWindowMs, owner, message -> false, nowMs);
+}
+
+/** The same, where a message that is {@code lost} does not hold its dedupe key. */
+public Decision<Produced> decideSend(CheckedBatch batch, @Nullable TransactionTerms terms, long dedupeWindowMs, String owner, Predicate<KeyedMessage> lost, long nowMs) {
+return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost), nowMs);
+}
 
     /** As the other, with the window of topics that set none. */
     public Decision<Produced> decideHalf(CheckedBatch batch, TransactionTerms terms, long nowMs) {

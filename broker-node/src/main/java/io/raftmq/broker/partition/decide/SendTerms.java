@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import java.util.function.Predicate;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.held.HeldAccess;
@@ -14,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param transaction on which half messages wait; null for batches of other kinds
  * @param dedupeWindowMs how long the dedupe keys of the batch's messages are remembered
  * @param owner recorded with timed and half messages; empty for none
+ * @param lost whether a stored message was given up, which frees its dedupe key
  */
-record SendTerms(@Nullable TransactionTerms transaction, long dedupeWindowMs, String owner) {
+record SendTerms(@Nullable TransactionTerms transaction, long dedupeWindowMs, String owner, Predicate<KeyedMessage> lost) {
     /** The records that precede a held batch in its entry. */
     List<PartitionRecord> beforeHeld(long firstId, int count) {
         List<PartitionRecord> records = new ArrayList<>(2);

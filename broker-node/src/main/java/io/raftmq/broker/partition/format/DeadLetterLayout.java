@@ -32,7 +32,9 @@ public final class DeadLetterLayout {
         return key[0] == LETTER;
     }
 
-    public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
+    public static DeadLetter letter(byte[] key, byte[] value) {return DeadLetterCodec.letter(StateKeys.firstOf(key), value);}
+
+public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
         out.put(key(LETTER, group.number(), letter.number()), DeadLetterCodec.value(letter));
         out.put(byOffset(group.number(), letter.offset(), letter.number()), new byte[0]);
     }

@@ -1,5 +1,12 @@
 package io.raftmq.broker.request.backup;
 
+import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.GroupSettingsValues;
+import io.raftmq.client.wire.proto.BackupItem;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HashMap;
+import java.util.function.Function;
 import com.google.protobuf.MessageLite;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
@@ -64,7 +71,7 @@ public final class BackupHandlers implements AutoCloseable {
         table.put(ApiKey.BACKUP_PARTITION, this::backUp);
         table.put(ApiKey.RESTORE_SURVEY, call -> {
             RestoreSurveyRequest request = call.header(RestoreSurveyRequest.parser());
-            run(call, () -> StateSurvey.count(request, System.currentTimeMillis()));
+            run(call, () -> StateSurvey.count(request, settingsAfter(request),  System.currentTimeMillis()));
         });
         table.put(ApiKey.RESTORE_PREPARE, call -> {
             RestorePartition request = call.header(RestorePartition.parser());
@@ -76,7 +83,18 @@ public final class BackupHandlers implements AutoCloseable {
         });
     }
 
-    private void backUp(Call call) {
+    /** Each group's settings once the restore has ended. */
+private Function<String, GroupSettings> settingsAfter(RestoreSurveyRequest request) {
+Map<String, GroupSettings> restored = new HashMap<>();
+try {
+for (BackupItem item : request.getGroupSettingsList()) {
+restored.put(item.getName(), GroupSettingsValues.from(MetaRecord.parseFrom(item.getRecord()).getGroupConfigured().getSettings()));
+}
+} catch (InvalidProtocolBufferException e) {throw new IllegalArgumentException("the backup's group settings cannot be read", e);}
+return group -> restored.getOrDefault(group, lookup.image().settingsOf(group));
+}
+
+private void backUp(Call call) {
         BackupPartitionRequest request = call.header(BackupPartitionRequest.parser());
         PartitionRuntime partition = lookup.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {

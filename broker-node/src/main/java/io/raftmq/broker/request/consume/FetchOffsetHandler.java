@@ -1,5 +1,8 @@
 package io.raftmq.broker.request.consume;
 
+import org.jspecify.annotations.Nullable;
+import io.raftmq.broker.partition.PartitionSalvage;
+import io.raftmq.broker.runtime.MirrorGroups;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
@@ -45,7 +48,7 @@ final class FetchOffsetHandler implements ApiHandler {
                                 : machine.deadLetters().end(deadLettersOf))
                 .setLogStartOffset(deadLettersOf.isEmpty() ? machine.logStartOffset() : 0);
         if (request.getMember().isEmpty()) {
-            CommittedOffset committed = machine.groups().committed(group);
+            CommittedOffset committed = committed(machine, group, request);
             if (committed != null) {
                 answer.setOffset(committed.offset())
                         .setMetadata(committed.metadata())
@@ -75,4 +78,12 @@ final class FetchOffsetHandler implements ApiHandler {
         }
         return answer.build();
     }
+
+private @Nullable CommittedOffset committed(PartitionMachine machine, String group, FetchOffsetRequest request) {
+CommittedOffset own = machine.groups().committed(group);
+if (own != null) {return own;} else if (request.getAnyMirror()) {return MirrorGroups.newestCheckpoint(machine);}
+// A pull group without an offset may have lost it, and must not skip to the end.
+boolean mayBeLost = machine.groups().committed(PartitionSalvage.LOST_GROUPS) != null && partitions.subscriptionVersion(request.getGroup()) == 0;
+return mayBeLost ? new CommittedOffset(machine.logStartOffset(), 0, 0, "") : null;
+}
 }

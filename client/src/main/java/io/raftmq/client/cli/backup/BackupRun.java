@@ -75,8 +75,7 @@ public final class BackupRun {
         // Read last, so that it has every producer id, group version and owner epoch that a partition has.
         BackupMetadataResponse after = cluster.metadata();
         List<BackupTopic> topics = after.getTopicsList().stream()
-                .filter(topic -> !topic.getRestoring() && !copy.unopened.contains(topic.getUid()))
-                .toList();
+                .map(copy::withGapsIfUnopened).toList();
         Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
         return BackupManifest.newBuilder()
                 .setId(ManifestFormat.newId(started))
@@ -93,7 +92,7 @@ public final class BackupRun {
                         .filter(gap -> uids.contains(gap.getTopicUid()))
                         .toList())
                 .setGroupTopicsLast(true)
-                .setDuringRestore(topics.size() < after.getTopicsCount())
+                .setDuringRestore(topics.stream().anyMatch(BackupTopic::getRestoring))
                 .build();
     }
 

@@ -1,5 +1,8 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.function.Consumer;
+import java.time.Clock;
+import org.slf4j.LoggerFactory;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.BackupChunk;
@@ -15,9 +18,26 @@ import org.jspecify.annotations.Nullable;
 public final class Backups {
     private final ObjectStore store;
 
-    public Backups(ObjectStore store) {
+    private @Nullable StoreLock lock;
+
+interface Reading {void run() throws IOException;}
+
+public Backups(ObjectStore store) {
         this.store = store;
     }
+
+/** Keeps a prune from beginning meanwhile, and refuses while one runs. */
+void whileLocked(Consumer<String> warn, Reading reading) throws IOException {
+try (StoreLock held = StoreLock.acquireIfWritable(store, Clock.systemUTC(), warn)) {
+lock = held;
+reading.run();
+} finally {lock = null;}
+}
+
+/** A reader goes on without its lock, since it checks every chunk. */
+private void renewLock() {
+try {if (lock != null) {lock.renew();}} catch (IOException e) {LoggerFactory.getLogger(Backups.class).warn("the store's lock was not renewed: {}", e.getMessage());}
+}
 
     /** Oldest first. */
     public List<String> ids() throws IOException {
@@ -73,7 +93,8 @@ public final class Backups {
 
     /** A chunk's part of the snapshot stream, or those of its entries that the partition needs. */
     ByteBuffer read(BackupManifest manifest, BackupPartition partition, BackupChunk chunk) throws IOException {
-        ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
+        renewLock();
+ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
         return format.body(
                 chunk,
                 store.get(format.key(chunk), chunk.getSize() + 1),

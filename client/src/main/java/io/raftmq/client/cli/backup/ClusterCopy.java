@@ -27,7 +27,7 @@ final class ClusterCopy {
     final Map<PartitionId, BackupGap> gaps = new LinkedHashMap<>();
 
     /** The uids of topics that were left out because a restore had not opened them. */
-    final Set<Long> unopened = new HashSet<>();
+    private final Set<Long> unopened = new HashSet<>();
 
     private interface Step {
         void take(BackupTopic topic, PartitionId id) throws IOException;
@@ -54,7 +54,14 @@ final class ClusterCopy {
         phase("backing up retries", true, this::copy);
     }
 
-    private void copy(BackupTopic topic, PartitionId id) throws IOException {
+    /** A topic that was being restored at any time is marked so, and all its partitions are gaps. */
+BackupTopic withGapsIfUnopened(BackupTopic topic) {
+if (!topic.getRestoring() && !unopened.contains(topic.getUid())) {return topic;}
+for (int number = 0; number < topic.getPartitions(); number++) {addGap(new PartitionId(topic.getUid(), number), "it is being restored");}
+return topic.toBuilder().setRestoring(true).build();
+}
+
+private void copy(BackupTopic topic, PartitionId id) throws IOException {
         Optional<ClassicOffsets> rewind = GroupTopics.includes(topic)
                 ? offsets.getOrDefault(id, Optional.of(ClassicOffsets.getDefaultInstance()))
                 : Optional.empty();

@@ -53,11 +53,7 @@ final class InPlaceRestore {
         List<BackupPartition> copies = topic.withEmpty();
         for (int number : plan.options().partitions()) {
             BackupPartition copy = copies.get(number);
-            RestoreMetadataResponse placed = decide(step(number, RestorePartitionStep.RESTORE_ERASE, stop(number))
-                    .setBackupTerm(copy.getPoint().getAppliedTerm()));
-            RestoreRoom room = RestoreRoom.of(cluster);
-            room.place(copy, placed.getTopic().getPartitions(number).getReplicasList());
-            room.requirePlaced();
+            RestoreMetadataResponse placed = place(number, copy);
             cluster.prepare(
                     cluster.nodes(),
                     step(number, RestorePartitionStep.RESTORE_ERASE, placed.getTerm())
@@ -69,20 +65,27 @@ final class InPlaceRestore {
         }
     }
 
-    /** Returns the term of an earlier run that has already given the replicas up, or 0. */
-    private long stop(int number) throws IOException {
-        RestorePartition.Builder stop = step(number, RestorePartitionStep.RESTORE_STOP, 0);
-        long term = decide(stop).getTerm();
-        if (term == 0) {
-            try {
-                requireNothingToLose(stop); // a message may have arrived since the plan
-            } catch (IOException | RaftMqException e) {
-                decide(step(number, RestorePartitionStep.RESTORE_OPEN, 0));
-                throw e;
-            }
-        }
-        return term;
-    }
+    /** Stops the partition and gives up its replicas. After a refusal it continues as it was, unless an earlier run has given them up. */
+private RestoreMetadataResponse place(int number, BackupPartition copy) throws IOException {
+List<Integer> eligible = nodes.stream().filter(node -> !node.getDraining()).map(NodeInfo::getId).toList();
+List<Integer> withoutRoom = RestoreRoom.of(cluster).toAvoid(copy, eligible, topic.create().getSettings().getReplicationFactor());
+RestorePartition.Builder stop = step(number, RestorePartitionStep.RESTORE_STOP, 0);
+long term = decide(stop).getTerm();
+try {
+if (term == 0) {
+requireNothingToLose(stop); // a message may have arrived since the plan
+}
+return decide(step(number, RestorePartitionStep.RESTORE_ERASE, term).setBackupTerm(copy.getPoint().getAppliedTerm()).addAllWithoutRoom(withoutRoom));
+} catch (IOException | RaftMqException e) {
+if (term == 0) {reopen(number, e);}
+throw e;
+}
+}
+
+/** The metadata refuses this if the replicas were given up after all. */
+private void reopen(int number, Exception cause) {
+try {decide(step(number, RestorePartitionStep.RESTORE_OPEN, 0));} catch (RaftMqException e) {cause.addSuppressed(e);}
+}
 
     private void requireNothingToLose(RestorePartition.Builder request) throws IOException {
         List<RestorePrepareResponse> replicas = cluster.prepare(nodes, request.build());

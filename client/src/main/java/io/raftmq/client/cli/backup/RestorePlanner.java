@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import io.raftmq.client.wire.proto.RestoreSurvey;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.cli.backup.RestorePlan.Target;
@@ -55,7 +56,7 @@ final class RestorePlanner {
         // A restore that began without the pause ends without it, or its replicas would differ.
         pausesDeadlines = metadata.getCluster().getFeatureLevel() >= LOSSLESS_LEVEL
                 && chosen().noneMatch(topic -> hasBegun(topic, false));
-        forecast = new Forecast(cluster, backups, manifest, pausesDeadlines);
+        forecast = new Forecast(cluster, backups, manifest, pausesDeadlines, options.topic() == null);
     }
 
     RestorePlan plan() throws IOException {
@@ -78,6 +79,7 @@ final class RestorePlanner {
             checkUnknownGroups();
         }
         checkGaps();
+checkExpiry();
         RestoreRoom room = RestoreRoom.of(cluster);
         room.requireAnyPlacement(
                 topics.stream()
@@ -107,7 +109,7 @@ final class RestorePlanner {
     }
 
     private void checkTopic() throws IOException {
-        if (topics.isEmpty()) {
+        if (topics.isEmpty() || topics.get(0).source().getRestoring()) {
             throw new IOException("backup " + manifest.getId() + " has no topic " + options.topic()
                     + ": name an earlier one with --id");
         }
@@ -197,7 +199,17 @@ final class RestorePlanner {
         notes.add(Gap.summary(manifest, gaps) + ". A missing partition starts empty");
     }
 
-    private void addNotes() {
+    private void checkExpiry() throws IOException {
+RestoreSurvey counts = forecast.sum();
+if (pausesDeadlines || counts == null || options.allowIncomplete() || chosen().allMatch(topic -> hasBegun(topic, false))) {return;}
+long messages = options.retention() == null ? counts.getBeyondRetention() : 0;
+if (messages + counts.getExpiredLetters() + counts.getExpiredTransactions() > 0) {
+throw new IOException(Counts.of(messages, "message") + ", " + Counts.of(counts.getExpiredLetters(), "dead letter") + " and " + Counts.of(counts.getExpiredTransactions(), "open transaction")
++ " would expire at once, since the time since the backup counts below feature level " + LOSSLESS_LEVEL + ". To keep them, first run raftmq cluster alter --feature-level " + LOSSLESS_LEVEL + "; to give them up, add --allow-incomplete");
+}
+}
+
+private void addNotes() {
         if (!pausesDeadlines) {
             notes.add("below feature level " + LOSSLESS_LEVEL
                     + " the time since the backup counts: old messages, dead letters and open transactions"

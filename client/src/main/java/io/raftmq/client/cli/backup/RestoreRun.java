@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.function.Consumer;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupManifest;
@@ -23,19 +24,32 @@ public final class RestoreRun {
     private static final int PIECE_BYTES = 512 << 10;
 
     private final BackupCalls cluster;
-    private final ReplicaWriter writer;
+    private final Backups backups;
+private final ReplicaWriter writer;
     private final RestorePlan plan;
     private final Transfer transfer;
 
     public RestoreRun(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) {
         this.cluster = cluster;
         this.writer = new ReplicaWriter(cluster, backups, plan, transfer);
-        this.plan = plan;
+        this.backups = backups;this.plan = plan;
         this.transfer = transfer;
     }
 
     /** Returns when every partition has a leader. */
     public void run() throws IOException {
+backups.whileLocked(warning -> {}, this::restore);
+}
+
+/** The same, after a check of every chunk. */
+public void verifyAndRun(Consumer<String> warn) throws IOException {
+backups.whileLocked(warn, () -> {
+backups.verify(plan.manifest(), plan.partitions(), transfer);
+restore();
+});
+}
+
+private void restore() throws IOException {
         if (plan.inPlace()) {
             new InPlaceRestore(cluster, plan).run(writer, transfer);
             return;

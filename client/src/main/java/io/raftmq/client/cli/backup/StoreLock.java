@@ -1,5 +1,7 @@
 package io.raftmq.client.cli.backup;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import io.raftmq.client.objectstore.ObjectStore;
 import java.io.IOException;
 import java.time.Clock;
@@ -11,11 +13,12 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a prune and running backups apart. Each writes its lock and then looks for the other kind, so at least one of two sees the
+ * Keeps a prune and running backups and restores apart. Each writes its lock and then looks for the other kind, so at least one of two sees the
  * other. A lock that has not been renewed for 15 minutes is deleted by the other kind, and its holder finds that out in {@link #check}.
  */
 final class StoreLock implements AutoCloseable {
-    static final String CREATE = "create";
+    /** A restore takes this kind too, which the prune of 0.2.0 knows. */
+static final String CREATE = "create";
     static final String PRUNE = "prune";
 
     private static final String PREFIX = "locks/";
@@ -38,7 +41,23 @@ final class StoreLock implements AutoCloseable {
     static StoreLock acquire(ObjectStore store, String kind, Clock clock) throws IOException {
         StoreLock lock = new StoreLock(store, kind, clock);
         lock.write();
-        try {
+return exclusive(lock);
+}
+
+/** For a restore, which must also work from a store that is read-only or full: then it warns and returns null. */
+static @Nullable StoreLock acquireIfWritable(ObjectStore store, Clock clock, Consumer<String> warn) throws IOException {
+StoreLock lock = new StoreLock(store, CREATE, clock);
+try {lock.write();} catch (IOException e) {
+warn.accept("the store cannot be locked (" + e.getMessage() + "): do not run backup prune until the restore has ended");
+return null;
+}
+return exclusive(lock);
+}
+
+private static StoreLock exclusive(StoreLock lock) throws IOException {
+ObjectStore store = lock.store;
+String kind = lock.kind;
+try {
             for (String other : store.list(PREFIX).keySet()) {
                 Matcher parts = KEY.matcher(other);
                 if (!parts.matches() || parts.group(1).equals(kind)) {
@@ -46,9 +65,9 @@ final class StoreLock implements AutoCloseable {
                 }
                 Instant expiry =
                         Instant.ofEpochMilli(Long.parseLong(parts.group(2))).plus(STALE);
-                if (clock.instant().isBefore(expiry)) {
+                if (lock.clock.instant().isBefore(expiry)) {
                     throw new IOException(
-                            "a backup " + parts.group(1) + " is running on " + store + ": try again when it has ended."
+                            (kind.equals(PRUNE) ? "a backup create or restore" : "a backup prune") + " is running on " + store + ": try again when it has ended."
                                     + " If it was killed, its lock " + other + " expires at " + expiry);
                 }
                 store.delete(other);

@@ -59,7 +59,8 @@ class RoomTest {
                 .hasMessageContainingAll("20.0 MiB", "19.0 MiB");
         assertThatThrownBy(() -> room.requireAnyPlacement(topic(partition, 3), nodes))
                 .hasMessageContainingAll("node 2", "node 3");
-        room.place(partition, List.of(3));
+        assertThat(room.toAvoid(partition, nodes, 1)).containsExactly(2, 3);
+room.place(partition, List.of(3));
         assertThatThrownBy(room::requirePlaced).hasMessageContaining("node 3 needs 10.0 MiB and has room for 5.0 MiB");
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.read;
 
+import java.util.Objects;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.CorruptEntry;
@@ -63,7 +64,12 @@ public final class RecordReader {
         return peek(index, entry, Spot::header);
     }
 
-    /** The entry's payload as it is on the disk; null if it cannot be found. */
+    /** The payload's length by the index alone, not verified; -1 if the entry cannot be found. */
+public int length(GroupIndex index, long entry) {
+return Objects.requireNonNullElse(peek(index, entry, Spot::length), -1);
+}
+
+/** The entry's payload as it is on the disk; null if it cannot be found. */
     public @Nullable ByteBuffer unverified(GroupIndex index, long entry) {
         return peek(index, entry, spot -> spot.read(RecordHeader.BYTES, spot.length));
     }

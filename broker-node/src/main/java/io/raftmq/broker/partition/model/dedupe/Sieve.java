@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.dedupe;
 
+import java.util.function.Predicate;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,11 +26,12 @@ public final class Sieve {
      * One result a key, in order.
      *
      * @param known what is known of a key
+     * @param lost whether a stored message is gone, and may be sent again
      * @param nextOffset where the first message is stored that is new; the others follow
      */
     public static List<Sifted> sift(
             List<KeyHash> keys,
-            Function<KeyHash, @Nullable KeyedMessage> known,
+            Function<KeyHash, @Nullable KeyedMessage> known, Predicate<KeyedMessage> lost,
             long nowMs,
             long windowMs,
             long nextOffset) {
@@ -39,7 +41,7 @@ public final class Sieve {
         for (KeyHash key : keys) {
             KeyedMessage before = fresh.get(key);
             KeyedMessage found = before != null ? before : known.apply(key);
-            if (found != null && (before != null || found.countsAt(nowMs, windowMs))) {
+            if (found != null && (before != null || (found.countsAt(nowMs, windowMs) && !lost.test(found)))) {
                 sifted.add(new Sifted(found, found, true));
             } else {
                 KeyedMessage stored = KeyedMessage.queued(offset++, nowMs, windowMs);
