@@ -38,7 +38,7 @@ final class AcceptLossTest {
                 1,
                 Map.of(
                         "grpc.port",
-                        "0",
+                        "0", "retention.check", "1h",
                         "rocketmq.namesrv.port",
                         "0",
                         "rocketmq.broker.port",

@@ -40,8 +40,9 @@ class BackupEdgesTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        cluster = new TestCluster(
-                dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s"));
+        // Retention would trim the entries before the first message, and so change the names of the chunks.
+cluster = new TestCluster(
+                dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s", "retention.check", "1h"));
     }
 
     @AfterAll

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.migrate.FakeRocketMq.FakeQueue;
-import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.runtime.Audience;
 import io.raftmq.broker.runtime.EarlyTrim;
 import io.raftmq.broker.runtime.PartitionRuntime;
@@ -264,11 +263,7 @@ migrate("group staying").ok();
             runtime("trimmed").trimEarly(new EarlyTrim(audience("trimmed"), 0, Long.MAX_VALUE));
             return client.admin().message(new TopicPartition("trimmed", 0), 0).isEmpty();
         });
-        Nodes.await(
-                "its report",
-                () -> ((ClusterAdmin) client.admin())
-                        .backups().reports().get(0).getDisk().getEarlyDeletionsList().stream()
-                                .anyMatch(row -> row.getGroup().equals("robbed")));
+        
         migrate("verify").fails(1, "group robbed lost 3 messages of topic trimmed");
         migrate("verify --ignore-group robbed@trimmed").fails(0, "has 5 messages whose copies were deleted here");
         queue.range(5, 10);

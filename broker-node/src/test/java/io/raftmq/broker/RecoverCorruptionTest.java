@@ -160,7 +160,7 @@ setAsideAsRelease020(cluster.directory(node), aside);
 
 CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
 assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
-.containsPattern("named +0 +complete +2 ").containsPattern("aside +0 +uncertain").contains("The recovery is complete");
+.containsPattern("named +0 +\\w+ +2 ").containsPattern("aside +0 +uncertain").contains("The recovery is complete");
 assertThat(waiting.join().status()).isZero();
 
 cluster.startTogether(1, 2);

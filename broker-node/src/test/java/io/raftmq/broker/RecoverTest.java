@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -118,9 +119,12 @@ final class RecoverTest {
                 throw new Crash();
             }
         };
-        while (true) {
-            try (StoppedNode first = open(1, crash.apply(1));
-                    StoppedNode second = open(2, crash.apply(2))) {
+        Map<Integer, StoppedNode> open = new HashMap<>();
+try {while (true) {
+for (int node = 1; node <= 2; node++) {if (!open.containsKey(node)) {open.put(node, open(node, crash.apply(node)));}}
+StoppedNode first = open.get(1);
+StoppedNode second = open.get(2);
+int crashesOfFirst = crashAt[1];
                 RecoveryStatus status = second.survivor().status();
                 if (status.getSurvey().getClusterId().equals(status.getPending().getClusterId())) {
                     return crashAt[1] + crashAt[2];
@@ -130,8 +134,8 @@ final class RecoverTest {
                 Coordinator.Proposal proposal = coordinator.propose();
                 Arrays.fill(writes, proposal.stage() == Coordinator.Stage.PLANNED ? 0 : 1); // the first write prepares
                 assertThatThrownBy(() -> coordinator.carryOut(proposal, true)).isInstanceOf(Crash.class);
-            }
-        }
+open.remove(crashAt[1] > crashesOfFirst ? 1 : 2).close();
+}} finally {open.values().forEach(StoppedNode::close);}
     }
 
     private static Coordinator.Network only(StoppedNode other) {

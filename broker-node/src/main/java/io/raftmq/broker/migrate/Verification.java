@@ -63,7 +63,7 @@ final class Verification {
         comparisons.forEach(this::judge);
         pending.addAll(waiting.problems());
         pending.addAll(new GroupCheck(source, target).problems(job, ignoredGroups));
-        checkEarlyDeletions(ignoredGroups);
+        pending.addAll(DeletedCopies.problems(source, target, trimmed, ignoredGroups));
         warnOfAbandonedTransactions();
         List<String> reasons =
                 Stream.concat(problems.stream(), pending.stream()).toList();
@@ -98,28 +98,6 @@ final class Verification {
                 : "The selected topics and groups no longer need RocketMQ. Others may: verify without --topic and --group.";
     }
 
-    /** A trim moves a group's offset, so only the nodes' counts show that the group missed messages. */
-    private void checkEarlyDeletions(List<String> ignored) {
-        if (trimmed.isEmpty()) {
-            return;
-        }
-        Set<String> groups = source.groups().keySet();
-        for (NodeReport node : ((ClusterAdmin) target.admin()).backups().reports()) {
-            for (EarlyDeletion loss : node.getDisk().getEarlyDeletionsList()) {
-                String group = loss.getGroup();
-                String topic = TopicNames.toClient(loss.getTopic());
-                if (loss.getUnconsumed() > 0
-                        && trimmed.contains(topic)
-                        && groups.contains(group)
-                        && !ignored.contains(group)
-                        && !ignored.contains(group + "@" + topic)) {
-                    pending.add("group " + group + " lost " + Counts.of(loss.getUnconsumed(), "message") + " of topic "
-                            + topic + " to a full disk here, and the source may still have them"
-                            + " (consume them there, then add --ignore-group " + group + ")");
-                }
-            }
-        }
-    }
 
     private void warnOfAbandonedTransactions() {
         for (String broker : source.brokers()) {
