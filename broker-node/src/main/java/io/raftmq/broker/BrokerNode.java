@@ -1,12 +1,12 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.disk.StartReserve;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.disk.StartReserve;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
@@ -73,7 +73,7 @@ public final class BrokerNode implements AutoCloseable {
                     closing.add(DataDirectory.open(config.dataDir(), config.nodeId(), UUID.randomUUID()));
             new RecoveryFiles(config.dataDir()).checkStartable();
             new StartReserve(config.dataDir(), config.storage().segmentBytes()).releaseIfNeeded();
-startIn(directory);
+            startIn(directory);
         } catch (IdentityException e) {
             throw new StartException(StartException.DATA_DIRECTORY, String.valueOf(e.getMessage()), e);
         } catch (NotTakenException e) {

@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.disk.StartReserve;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -21,6 +20,7 @@ import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.disk.ClusterDisks;
 import io.raftmq.broker.disk.DiskPressure;
 import io.raftmq.broker.disk.SendGate;
+import io.raftmq.broker.disk.StartReserve;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;

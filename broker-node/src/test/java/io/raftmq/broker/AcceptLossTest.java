@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.TopicPartition;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,9 @@ final class AcceptLossTest {
                 1,
                 Map.of(
                         "grpc.port",
-                        "0", "retention.check", "1h",
+                        "0",
+                        "retention.check",
+                        "1h",
                         "rocketmq.namesrv.port",
                         "0",
                         "rocketmq.broker.port",
@@ -58,8 +60,8 @@ final class AcceptLossTest {
                 consumer.ack(Orders.lease(consumer, 1).get(0));
             }
             before.create("keyed", 0);
-keyed().forEach(producer::send);
-before.create("filler", 0);
+            keyed().forEach(producer::send);
+            before.create("filler", 0);
             byte[] noise = new byte[3 << 20];
             new Random(1).nextBytes(noise);
             for (int i = 0; i < 6; i++) {
@@ -150,19 +152,24 @@ before.create("filler", 0);
         assertThat(orders.receive("orders", 3)).containsExactlyInAnyOrder(0, 2, 4);
     }
 
-@Test
-void aLostMessageCanBeSentAgainUnderItsDedupeKey() {
-try (Producer producer = orders.client().producer()) {
-assertThat(keyed().stream().map(message -> producer.send(message).duplicate())).containsExactly(true, false, false);
-assertThat(keyed().stream().map(message -> producer.send(message).duplicate())).containsOnly(true);
-}
-}
+    @Test
+    void aLostMessageCanBeSentAgainUnderItsDedupeKey() {
+        try (Producer producer = orders.client().producer()) {
+            assertThat(keyed().stream().map(message -> producer.send(message).duplicate()))
+                    .containsExactly(true, false, false);
+            assertThat(keyed().stream().map(message -> producer.send(message).duplicate()))
+                    .containsOnly(true);
+        }
+    }
 
-private static List<Message> keyed() {
-return List.of(keyed(0).build(), keyed(1).build(), keyed(2).delay(Duration.ofHours(1)).build());
-}
+    private static List<Message> keyed() {
+        return List.of(
+                keyed(0).build(),
+                keyed(1).build(),
+                keyed(2).delay(Duration.ofHours(1)).build());
+    }
 
-private static Message.Builder keyed(int number) {
-return Message.builder("keyed").dedupeKey("k" + number).body(Orders.body("keyed", number));
-}
+    private static Message.Builder keyed(int number) {
+        return Message.builder("keyed").dedupeKey("k" + number).body(Orders.body("keyed", number));
+    }
 }

@@ -1,14 +1,12 @@
 package io.raftmq.broker;
 
-import java.nio.file.Files;
-import java.time.Duration;
-import io.raftmq.client.SimpleConsumer;
-import io.raftmq.client.GroupSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.host.DiskWatch;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.backup.Backups;
 import io.raftmq.client.cli.backup.RestoreRun;
@@ -18,7 +16,9 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +41,18 @@ class BackupEdgesTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         // Retention would trim the entries before the first message, and so change the names of the chunks.
-cluster = new TestCluster(
-                dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s", "retention.check", "1h"));
+        cluster = new TestCluster(
+                dir,
+                1,
+                Map.of(
+                        "rocketmq.namesrv.port",
+                        "0",
+                        "rocketmq.broker.port",
+                        "0",
+                        "rocketmq.drain-time",
+                        "0s",
+                        "retention.check",
+                        "1h"));
     }
 
     @AfterAll
@@ -188,9 +198,10 @@ cluster = new TestCluster(
                     throw new IOException("down");
                 }))::run)
                 .hasMessage("down");
-        assertThat(tool.run(1, "backup create STORE")).contains("partition 0 of topic orders is missing (it is being restored)");
-assertThat(tool.run(1, "restore STORE --topic orders --yes")).contains("--id");
-assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
+        assertThat(tool.run(1, "backup create STORE"))
+                .contains("partition 0 of topic orders is missing (it is being restored)");
+        assertThat(tool.run(1, "restore STORE --topic orders --yes")).contains("--id");
+        assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
 
         tool.run(0, "restore STORE --topic orders --yes --id " + id);
         assertThat(tool.bodies("orders", 0)).containsExactly("first");
@@ -207,46 +218,57 @@ assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish th
     }
 
     @Test
-void pruneIsRefusedWhileARestoreReads() throws Exception {
-topic("orders", 1);
-tool.run(0, "backup create STORE");
-tool.run(0, "backup create STORE");
-deleteTopics();
-List<String> refusals = new ArrayList<>();
-tool.plan("orders", List.of(), tool.store(key -> refusals.add(tool.run(1, "backup prune STORE --keep 1 --yes")))).run();
-assertThat(refusals).isNotEmpty().allMatch(text -> text.contains("restore is running"));
-assertThat(tool.run(0, "backup prune STORE --keep 1 --yes")).contains("deleted 1 backup");
-}
+    void pruneIsRefusedWhileARestoreReads() throws Exception {
+        topic("orders", 1);
+        tool.run(0, "backup create STORE");
+        tool.run(0, "backup create STORE");
+        deleteTopics();
+        List<String> refusals = new ArrayList<>();
+        tool.plan(
+                        "orders",
+                        List.of(),
+                        tool.store(key -> refusals.add(tool.run(1, "backup prune STORE --keep 1 --yes"))))
+                .run();
+        assertThat(refusals).isNotEmpty().allMatch(text -> text.contains("restore is running"));
+        assertThat(tool.run(0, "backup prune STORE --keep 1 --yes")).contains("deleted 1 backup");
+    }
 
-@Test
-void aStoreThatCannotBeLockedIsStillRestored(@TempDir Path store) throws Exception {
-topic("orders", 3);
-tool.run(0, "backup create " + store);
-Files.deleteIfExists(store.resolve("locks"));
-Files.createFile(store.resolve("locks"));
-assertThat(tool.run(0, "restore " + store + " --topic orders --partition 1 --as part --yes"))
-.containsPattern("part +1 of 3 ").contains("do not run backup prune");
-}
+    @Test
+    void aStoreThatCannotBeLockedIsStillRestored(@TempDir Path store) throws Exception {
+        topic("orders", 3);
+        tool.run(0, "backup create " + store);
+        Files.deleteIfExists(store.resolve("locks"));
+        Files.createFile(store.resolve("locks"));
+        assertThat(tool.run(0, "restore " + store + " --topic orders --partition 1 --as part --yes"))
+                .containsPattern("part +1 of 3 ")
+                .contains("do not run backup prune");
+    }
 
-@Test
-void belowLevelFourARestoreThatWouldExpireDeadLettersIsRefused(@TempDir Path dir) throws Exception {
-try (TestCluster old = new TestCluster(dir, 1, Map.of("feature.level", "3")); Orders orders = Orders.at(old.node(1))) {
-Nodes.await("level 3", () -> old.node(1).api().image().featureLevel() == 3);
-orders.create("orders", 1);
-try (SimpleConsumer consumer = orders.consumer("billing", "orders")) {
-consumer.reject(Orders.lease(consumer, 1).get(0), "no");
-}
-Orders.command(old.node(1), 0, "backup create " + dir.resolve("store"));
-String restore = "restore " + dir.resolve("store") + " --topic orders --as copy";
-assertThat(Orders.command(old.node(1), 1, restore)).contains("add --yes", "0 dead letters");
-orders.client().admin().alterGroup("billing", GroupSettings.unchanged().withDeadLetterRetention(Duration.ofSeconds(1)));
-Nodes.await("the refusal", () -> Orders.command(old.node(1), 1, restore).contains("1 dead letter and 0 open transactions would expire"));
-Orders.command(old.node(1), 1, restore + " --yes");
-Orders.command(old.node(1), 0, restore + " --yes --allow-incomplete");
-}
-}
+    @Test
+    void belowLevelFourARestoreThatWouldExpireDeadLettersIsRefused(@TempDir Path dir) throws Exception {
+        try (TestCluster old = new TestCluster(dir, 1, Map.of("feature.level", "3"));
+                Orders orders = Orders.at(old.node(1))) {
+            Nodes.await("level 3", () -> old.node(1).api().image().featureLevel() == 3);
+            orders.create("orders", 1);
+            try (SimpleConsumer consumer = orders.consumer("billing", "orders")) {
+                consumer.reject(Orders.lease(consumer, 1).get(0), "no");
+            }
+            Orders.command(old.node(1), 0, "backup create " + dir.resolve("store"));
+            String restore = "restore " + dir.resolve("store") + " --topic orders --as copy";
+            assertThat(Orders.command(old.node(1), 1, restore)).contains("add --yes", "0 dead letters");
+            orders.client()
+                    .admin()
+                    .alterGroup("billing", GroupSettings.unchanged().withDeadLetterRetention(Duration.ofSeconds(1)));
+            Nodes.await(
+                    "the refusal",
+                    () -> Orders.command(old.node(1), 1, restore)
+                            .contains("1 dead letter and 0 open transactions would expire"));
+            Orders.command(old.node(1), 1, restore + " --yes");
+            Orders.command(old.node(1), 0, restore + " --yes --allow-incomplete");
+        }
+    }
 
-/** With a message in each partition. Returns what the keys of its chunks begin with. */
+    /** With a message in each partition. Returns what the keys of its chunks begin with. */
     private String topic(String name, int partitions) throws Exception {
         long uid = cluster.createTopic(name, partitions);
         IntStream.range(0, partitions).forEach(partition -> tool.send(name, partition, "first"));

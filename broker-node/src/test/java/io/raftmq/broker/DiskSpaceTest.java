@@ -59,7 +59,9 @@ class DiskSpaceTest {
                         "partition.rebuild-after",
                         evictAfter,
                         "retention.check",
-                        "500ms", "shutdown.transfer", "0s",
+                        "500ms",
+                        "shutdown.transfer",
+                        "0s",
                         "rocketmq.namesrv.port",
                         "0",
                         "rocketmq.broker.port",
@@ -236,7 +238,7 @@ class DiskSpaceTest {
         long uid = admin.createTopic(topic, 1, TopicSettings.defaults()).uid();
         admin.movePartition(new TopicPartition(topic, 0), List.of(1, 2, 3));
         admin.transferLeader(new TopicPartition(topic, 0), 1);
-Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
+        Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
         return uid;
     }
 

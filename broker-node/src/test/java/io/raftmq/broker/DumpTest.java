@@ -83,7 +83,17 @@ class DumpTest {
         stopped = shared.resolve("stopped");
         crashed = shared.resolve("crashed");
         var config = Nodes.config(
-                1, stopped, Map.of("http.port", "-1", "log.spare.bytes", "0", "retention.check", "1h", "client.port", "" + Nodes.freePort()));
+                1,
+                stopped,
+                Map.of(
+                        "http.port",
+                        "-1",
+                        "log.spare.bytes",
+                        "0",
+                        "retention.check",
+                        "1h",
+                        "client.port",
+                        "" + Nodes.freePort()));
         try (BrokerNode node = Nodes.start(config);
                 RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort())) {
             client.admin().createTopic("orders", 1, TopicSettings.defaults());

@@ -11,7 +11,6 @@ import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.broker.runtime.Trimmable;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.admin.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -236,8 +235,8 @@ class MigrationCutoverTest extends MigrationFixture {
 
     @Test
     void copiesDoNotCountAsConsumedUntilEveryGroupHasMovedAndConsumedThem() {
-FakeQueue queue = group("finished", source.queue("unread", "a:0").range(0, 5), 10);
-group("staying", queue, 2);
+        FakeQueue queue = group("finished", source.queue("unread", "a:0").range(0, 5), 10);
+        group("staying", queue, 2);
         migrate(ONCE).ok();
         queue.range(0, 10);
         migrate(ONCE).ok();
@@ -245,9 +244,10 @@ group("staying", queue, 2);
         assertThat(unread.consumed().end()).isLessThan(unread.end());
 
         migrate("group finished").ok();
-assertThat(trimmable("unread").consumed().end()).isEqualTo(unread.consumed().end());
-group("staying", queue, 10);
-migrate("group staying").ok();
+        assertThat(trimmable("unread").consumed().end())
+                .isEqualTo(unread.consumed().end());
+        group("staying", queue, 10);
+        migrate("group staying").ok();
         Trimmable read = trimmable("unread");
         assertThat(read.consumed().end()).isEqualTo(read.end());
     }
@@ -263,7 +263,7 @@ migrate("group staying").ok();
             runtime("trimmed").trimEarly(new EarlyTrim(audience("trimmed"), 0, Long.MAX_VALUE));
             return client.admin().message(new TopicPartition("trimmed", 0), 0).isEmpty();
         });
-        
+
         migrate("verify").fails(1, "group robbed lost 3 messages of topic trimmed");
         migrate("verify --ignore-group robbed@trimmed").fails(0, "has 5 messages whose copies were deleted here");
         queue.range(5, 10);

@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -60,21 +60,21 @@ abstract class MigrationFixture {
     }
 
     /** Password hashing takes longer than most commands do. */
-boolean requiresLogin() {return false;}
+    boolean requiresLogin() {
+        return false;
+    }
 
-@BeforeAll
+    @BeforeAll
     void start(@TempDir Path temp) throws Exception {
         dir = temp;
         Map<String, String> settings = new HashMap<>(settings());
-settings.put("access", requiresLogin() ? "require" : "accept");
-gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings);
+        settings.put("access", requiresLogin() ? "require" : "accept");
+        gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings);
         gateway.createUser("admin", true, User.Grants.NONE);
         client = gateway.connect("admin", GuardedGateway.PASSWORD);
         checkpoints = new Checkpoints(
-                client.admin(),
-                ClientOptions.builder(bootstrap())
-                        
-                        .build());
+                client.admin(), ClientOptions.builder(bootstrap()).build());
+
         source = new FakeRocketMq();
         Files.writeString(dir.resolve("secret"), FakeRocketMq.SECRET + "\n");
     }
@@ -111,7 +111,9 @@ gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), settings);
     }
 
     String[] arguments(String line) {
-        return ("migrate " + line + " --bootstrap " + bootstrap() + (requiresLogin() ? " --key-file " + dir.resolve("key") : "")).split(" ");
+        return ("migrate " + line + " --bootstrap " + bootstrap()
+                        + (requiresLogin() ? " --key-file " + dir.resolve("key") : ""))
+                .split(" ");
     }
 
     Run cli(String line) {

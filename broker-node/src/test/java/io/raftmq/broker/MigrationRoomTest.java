@@ -22,9 +22,11 @@ class MigrationRoomTest extends MigrationFixture {
     }
 
     @Override
-boolean requiresLogin() {return true;}
+    boolean requiresLogin() {
+        return true;
+    }
 
-@Test
+    @Test
     void theMirrorRefusesABacklogThatDoesNotFitAndPausesBeforeATrim() throws Exception {
         client.admin().createTopic("live", 1, TopicSettings.defaults());
         send("live");

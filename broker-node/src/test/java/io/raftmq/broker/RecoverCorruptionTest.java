@@ -1,11 +1,5 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.PullConsumer;
-import io.raftmq.client.PullConsumerOptions;
-import io.raftmq.client.DeadLetterFilter;
-import java.util.function.Consumer;
-import io.raftmq.store.state.StateStore;
-import io.raftmq.store.state.StateOptions;
 import static io.raftmq.broker.StoredEntry.inMetadata;
 import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,15 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.recovery.Coordinator;
 import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.PeerAddress;
-import io.raftmq.store.raft.RaftStoreOptions;
-import io.raftmq.store.raft.StoppedStore;
+import io.raftmq.store.state.StateOptions;
+import io.raftmq.store.state.StateStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -32,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +42,7 @@ final class RecoverCorruptionTest {
 
     private static final TopicPartition PULLED = new TopicPartition("pulled", 0);
 
-@TempDir
+    @TempDir
     Path dir;
 
     @Test
@@ -142,37 +139,39 @@ final class RecoverCorruptionTest {
     }
 
     @Test
-void aSurvivorThatAppliedALostEntryContinuesAndCopiesThatAnOlderReleaseSetAsideReturn() throws Exception {
-try (TestCluster cluster = new TestCluster(dir, 2, SETTINGS)) {
-GroupId aside = new GroupId(cluster.createTopic("aside", 1), 0);
-try (Orders orders = Orders.at(cluster.node(1))) {
-orders.create("named", 3);
-orders.send("aside", 0, 3);
-}
-stopWithNodeTwoBehind(cluster, orders -> orders.send("named", 3, 5));
-forgetState(cluster, 1);
-for (int node = 1; node <= 2; node++) {
-inMetadata(cluster.directory(node), "named").losePayload();
-inPartition(cluster.directory(node), "named#1.").losePayload();
-inPartition(cluster.directory(node), "aside#1.").losePayload();
-setAsideAsRelease020(cluster.directory(node), aside);
-}
+    void aSurvivorThatAppliedALostEntryContinuesAndCopiesThatAnOlderReleaseSetAsideReturn() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 2, SETTINGS)) {
+            GroupId aside = new GroupId(cluster.createTopic("aside", 1), 0);
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                orders.create("named", 3);
+                orders.send("aside", 0, 3);
+            }
+            stopWithNodeTwoBehind(cluster, orders -> orders.send("named", 3, 5));
+            forgetState(cluster, 1);
+            for (int node = 1; node <= 2; node++) {
+                inMetadata(cluster.directory(node), "named").losePayload();
+                inPartition(cluster.directory(node), "named#1.").losePayload();
+                inPartition(cluster.directory(node), "aside#1.").losePayload();
+                setAsideAsRelease020(cluster.directory(node), aside);
+            }
 
-CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
-assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
-.containsPattern("named +0 +\\w+ +2 ").containsPattern("aside +0 +uncertain").contains("The recovery is complete");
-assertThat(waiting.join().status()).isZero();
+            CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
+            assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
+                    .containsPattern("named +0 +\\w+ +2 ")
+                    .containsPattern("aside +0 +uncertain")
+                    .contains("The recovery is complete");
+            assertThat(waiting.join().status()).isZero();
 
-cluster.startTogether(1, 2);
-try (Orders orders = Orders.at(cluster.node(1))) {
-assertThat(orders.pull("named", 4)).containsExactly(0, 2, 3, 4);
-orders.send("aside", 3, 4);
-assertThat(orders.pull("aside", 3)).containsExactly(0, 2, 3);
-}
-}
-}
+            cluster.startTogether(1, 2);
+            try (Orders orders = Orders.at(cluster.node(1))) {
+                assertThat(orders.pull("named", 4)).containsExactly(0, 2, 3, 4);
+                orders.send("aside", 3, 4);
+                assertThat(orders.pull("aside", 3)).containsExactly(0, 2, 3);
+            }
+        }
+    }
 
-@Test
+    @Test
     void entriesThatWereNotYetAppliedCostOnlyThemselves() throws Exception {
         Map<String, String> older = new HashMap<>(SETTINGS);
         older.put("feature.level", "3");
@@ -186,17 +185,17 @@ assertThat(orders.pull("aside", 3)).containsExactly(0, 2, 3);
                     assertThat(poll(consumer)).isEmpty();
                 }
                 orders.send("begun", 0, 3);
-orders.create("kept", 3);
-try (SimpleConsumer consumer = orders.consumer("forgotten", "kept")) {
-List<MessageView> leased = Orders.lease(consumer, 2);
-consumer.ack(leased.get(0));
-consumer.reject(leased.get(1), "no");
-}
-orders.create("pulled", 3);
-try (PullConsumer consumer = puller(orders)) {
-consumer.commit(Map.of(PULLED, 1L));
-consumer.commit(Map.of(PULLED, 2L));
-}
+                orders.create("kept", 3);
+                try (SimpleConsumer consumer = orders.consumer("forgotten", "kept")) {
+                    List<MessageView> leased = Orders.lease(consumer, 2);
+                    consumer.ack(leased.get(0));
+                    consumer.reject(leased.get(1), "no");
+                }
+                orders.create("pulled", 3);
+                try (PullConsumer consumer = puller(orders)) {
+                    consumer.commit(Map.of(PULLED, 1L));
+                    consumer.commit(Map.of(PULLED, 2L));
+                }
             }
             assertThat(Orders.command(cluster.node(1), 1, "node scrub --accept-loss"))
                     .contains("needs feature level 4");
@@ -209,8 +208,8 @@ consumer.commit(Map.of(PULLED, 2L));
             inPartition(data, "flipped#2.").loseEndOfWrite();
             inPartition(data, "latecomer").losePayload(); // where the group began in the partition
             inMetadata(data, "forgotten").losePayload();
-inPartition(data, "puller").losePayload();
-assertRefusedWithoutRoom(cluster);
+            inPartition(data, "puller").losePayload();
+            assertRefusedWithoutRoom(cluster);
 
             assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
                     .containsPattern("flipped +0 +uncertain .*LOST: .* not yet applied")
@@ -218,12 +217,20 @@ assertRefusedWithoutRoom(cluster);
 
             cluster.restartWith(1, Map.of("feature.level", "0"));
             try (Orders orders = Orders.at(cluster.node(1))) {
-                try (SimpleConsumer consumer = orders.consumer("forgotten", "kept"); PullConsumer puller = puller(orders)) {
-assertThat(List.of(Orders.lease(consumer, 1).get(0).offset(), puller.committed(PULLED).orElse(-1)))
-.as("where the groups whose first entries are lost continue").containsExactly(2L, 0L);
-assertThat(orders.client().admin().deadLetters("forgotten", DeadLetterFilter.all(), null, 10).letters()).hasSize(1);
-}
-assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
+                try (SimpleConsumer consumer = orders.consumer("forgotten", "kept");
+                        PullConsumer puller = puller(orders)) {
+                    assertThat(List.of(
+                                    Orders.lease(consumer, 1).get(0).offset(),
+                                    puller.committed(PULLED).orElse(-1)))
+                            .as("where the groups whose first entries are lost continue")
+                            .containsExactly(2L, 0L);
+                    assertThat(orders.client()
+                                    .admin()
+                                    .deadLetters("forgotten", DeadLetterFilter.all(), null, 10)
+                                    .letters())
+                            .hasSize(1);
+                }
+                assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
                 assertThat(orders.pull("flipped", 5)).containsExactly(0, 1, 4, 5);
                 assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
                 try (SimpleConsumer consumer = fromLatest(orders)) {
@@ -239,12 +246,13 @@ assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
     }
 
     private static PullConsumer puller(Orders orders) {
-PullConsumer consumer = orders.client().pullConsumer(PullConsumerOptions.builder().group("puller").build());
-consumer.assign(List.of(PULLED));
-return consumer;
-}
+        PullConsumer consumer = orders.client()
+                .pullConsumer(PullConsumerOptions.builder().group("puller").build());
+        consumer.assign(List.of(PULLED));
+        return consumer;
+    }
 
-private static SimpleConsumer fromLatest(Orders orders) {
+    private static SimpleConsumer fromLatest(Orders orders) {
         return orders.client()
                 .simpleConsumer(SimpleConsumerOptions.builder("latecomer")
                         .subscribe("begun")
@@ -305,8 +313,10 @@ private static SimpleConsumer fromLatest(Orders orders) {
             }
         }
         cluster.startTogether(1, 2);
-try (Orders orders = Orders.at(cluster.node(1))) {missed.accept(orders);}
-stopCaughtUp(cluster, 1, 2);
+        try (Orders orders = Orders.at(cluster.node(1))) {
+            missed.accept(orders);
+        }
+        stopCaughtUp(cluster, 1, 2);
         Files.move(data, dir.resolve("later"));
         Files.move(earlier, data);
     }
@@ -316,11 +326,15 @@ stopCaughtUp(cluster, 1, 2);
         Files.move(cluster.directory(node).resolve("store/state"), dir.resolve("state" + node));
     }
 
-
-private static void setAsideAsRelease020(Path data, GroupId id) {
-try (StateStore state = StateStore.open(new StateOptions(data.resolve("store/state"), 4 << 20, 4 << 20), (what, cause) -> {throw new AssertionError(what, cause);}, () -> {})) {
-state.writeLocal(id, changes -> changes.put((byte) 5, 0, new byte[] {1}));
-state.flush();
-}
-}
+    private static void setAsideAsRelease020(Path data, GroupId id) {
+        try (StateStore state = StateStore.open(
+                new StateOptions(data.resolve("store/state"), 4 << 20, 4 << 20),
+                (what, cause) -> {
+                    throw new AssertionError(what, cause);
+                },
+                () -> {})) {
+            state.writeLocal(id, changes -> changes.put((byte) 5, 0, new byte[] {1}));
+            state.flush();
+        }
+    }
 }

@@ -1,11 +1,11 @@
 package io.raftmq.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.raft.StoppedStore;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -60,7 +60,7 @@ record RecoverRun(int status, String output) {
         return new RecoverRun(status, output.toString());
     }
 
-/** Makes the copy on the stopped node 1 unusable. */
+    /** Makes the copy on the stopped node 1 unusable. */
     static void makeUnusable(TestCluster cluster, GroupId id) {
         RaftStoreOptions options =
                 RaftStoreOptions.of(cluster.directory(1).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
@@ -71,5 +71,4 @@ record RecoverRun(int status, String output) {
             store.setAside(id);
         }
     }
-
 }

@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.meta.model.Endpoint;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,11 +120,16 @@ final class RecoverTest {
             }
         };
         Map<Integer, StoppedNode> open = new HashMap<>();
-try {while (true) {
-for (int node = 1; node <= 2; node++) {if (!open.containsKey(node)) {open.put(node, open(node, crash.apply(node)));}}
-StoppedNode first = open.get(1);
-StoppedNode second = open.get(2);
-int crashesOfFirst = crashAt[1];
+        try {
+            while (true) {
+                for (int node = 1; node <= 2; node++) {
+                    if (!open.containsKey(node)) {
+                        open.put(node, open(node, crash.apply(node)));
+                    }
+                }
+                StoppedNode first = open.get(1);
+                StoppedNode second = open.get(2);
+                int crashesOfFirst = crashAt[1];
                 RecoveryStatus status = second.survivor().status();
                 if (status.getSurvey().getClusterId().equals(status.getPending().getClusterId())) {
                     return crashAt[1] + crashAt[2];
@@ -134,8 +139,11 @@ int crashesOfFirst = crashAt[1];
                 Coordinator.Proposal proposal = coordinator.propose();
                 Arrays.fill(writes, proposal.stage() == Coordinator.Stage.PLANNED ? 0 : 1); // the first write prepares
                 assertThatThrownBy(() -> coordinator.carryOut(proposal, true)).isInstanceOf(Crash.class);
-open.remove(crashAt[1] > crashesOfFirst ? 1 : 2).close();
-}} finally {open.values().forEach(StoppedNode::close);}
+                open.remove(crashAt[1] > crashesOfFirst ? 1 : 2).close();
+            }
+        } finally {
+            open.values().forEach(StoppedNode::close);
+        }
     }
 
     private static Coordinator.Network only(StoppedNode other) {

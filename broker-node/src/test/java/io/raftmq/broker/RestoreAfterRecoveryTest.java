@@ -1,26 +1,20 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.wire.DiskRoom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.backup.RestoreRun;
+import io.raftmq.client.wire.DiskRoom;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.PeerAddress;
-import io.raftmq.store.raft.RaftStoreOptions;
-import io.raftmq.store.raft.StoppedStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** A recovery leaves partition 0 of a topic healthy, 1 and 2 empty, and 3 offline. */
 @Tag("cluster")
@@ -30,7 +24,8 @@ class RestoreAfterRecoveryTest {
 
     @Test
     void lostPartitionsReturnAndTheOthersLoseNothing() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir, 2, Map.of("partition.keep-departed", "0s", "shutdown.transfer", "0s", "log.max.bytes", "1GiB"))) {
+        try (TestCluster cluster = new TestCluster(
+                dir, 2, Map.of("partition.keep-departed", "0s", "shutdown.transfer", "0s", "log.max.bytes", "1GiB"))) {
             long uid = cluster.createTopic("orders", 4);
             backUp(cluster);
             loseNodeTwo(cluster, new GroupId(uid, 3));
@@ -44,7 +39,7 @@ class RestoreAfterRecoveryTest {
                 assertThat(old.run(1, "restore STORE --topic orders --partition 1,3 --yes"))
                         .contains("add --erase-unusable");
                 aPartitionThatNoLongerFitsKeepsServing(old);
-old.run(0, "restore STORE --topic orders --partition 3 --erase-unusable --yes");
+                old.run(0, "restore STORE --topic orders --partition 3 --erase-unusable --yes");
                 cluster.join(3);
                 Nodes.await(
                         "two replicas",
@@ -100,16 +95,16 @@ old.run(0, "restore STORE --topic orders --partition 3 --erase-unusable --yes");
     }
 
     private static void aPartitionThatNoLongerFitsKeepsServing(BackupTool tool) throws Exception {
-RestoreRun planned = tool.plan("orders", List.of(1), tool.store(key -> {}));
-tool.run(0, "config set disk.full.policy=refuse disk.trim.percent=1 --force");
-Nodes.await("no room", () -> DiskRoom.of(tool.calls().reports().get(0)) == 0);
-assertThatThrownBy(planned::run).hasMessageContaining("does not fit");
-assertThat(tool.calls().metadata().getTopicsList()).allMatch(topic -> topic.getRestoringPartitionsCount() == 0);
-tool.run(0, "config unset disk.trim.percent");
-Nodes.await("room", () -> DiskRoom.of(tool.calls().reports().get(0)) > 0);
-}
+        RestoreRun planned = tool.plan("orders", List.of(1), tool.store(key -> {}));
+        tool.run(0, "config set disk.full.policy=refuse disk.trim.percent=1 --force");
+        Nodes.await("no room", () -> DiskRoom.of(tool.calls().reports().get(0)) == 0);
+        assertThatThrownBy(planned::run).hasMessageContaining("does not fit");
+        assertThat(tool.calls().metadata().getTopicsList()).allMatch(topic -> topic.getRestoringPartitionsCount() == 0);
+        tool.run(0, "config unset disk.trim.percent");
+        Nodes.await("room", () -> DiskRoom.of(tool.calls().reports().get(0)) > 0);
+    }
 
-private void backUp(TestCluster cluster) throws Exception {
+    private void backUp(TestCluster cluster) throws Exception {
         try (BackupTool tool = new BackupTool(cluster.node(1), dir.resolve("old"))) {
             IntStream.range(0, 4).forEach(partition -> tool.send("orders", partition, "old"));
             for (int partition : List.of(1, 2)) {
@@ -126,7 +121,8 @@ private void backUp(TestCluster cluster) throws Exception {
         cluster.stop(2);
         cluster.stop(1);
         RecoverRun.makeUnusable(cluster, unusable);
-assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2", "--confirm", "--allow-empty").status())
+        assertThat(RecoverRun.on(cluster, 1, "--lost-nodes", "2", "--confirm", "--allow-empty")
+                        .status())
                 .isZero();
         cluster.start(1);
     }

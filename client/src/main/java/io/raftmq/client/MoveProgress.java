@@ -1,6 +1,7 @@
 package io.raftmq.client;
 
 import java.util.List;
+
 /**
  * The partition moves that the cluster has yet to finish.
  *
@@ -9,7 +10,9 @@ import java.util.List;
  * @param waiting for up to ten moves that lack disk space or a node, the reason
  */
 public record MoveProgress(int queued, int moving, List<String> waiting) {
-public MoveProgress(int queued, int moving) {this(queued, moving, List.of());}
+    public MoveProgress(int queued, int moving) {
+        this(queued, moving, List.of());
+    }
 
     /** Returns whether no move is left. */
     public boolean done() {

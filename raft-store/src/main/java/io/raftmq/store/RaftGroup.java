@@ -60,11 +60,13 @@ public interface RaftGroup {
         return false;
     }
 
-/**
- * As {@link #isLost}, but also for an entry that has not been read. It goes by the entry's length, for which it may read an index file,
- * so it is exact only if no other payload is as long as a tombstone.
- */
-default boolean looksLost(long index) {return isLost(index);}
+    /**
+     * As {@link #isLost}, but also for an entry that has not been read. It goes by the entry's length, for which it may read an index file,
+     * so it is exact only if no other payload is as long as a tombstone.
+     */
+    default boolean looksLost(long index) {
+        return isLost(index);
+    }
 
     /**
      * Reads the payload of a large, rarely read entry with direct I/O. Blocks. Returns empty if the caller should use

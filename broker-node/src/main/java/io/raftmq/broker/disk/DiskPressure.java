@@ -1,9 +1,9 @@
 package io.raftmq.broker.disk;
 
-import io.raftmq.broker.config.Setting;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.runtime.Partitions;
@@ -54,7 +54,7 @@ public final class DiskPressure implements AutoCloseable {
     private final DiskWatch disk;
     private final ClusterDisks disks;
     private final RaftStore store;
-private final LiveSettings settings;
+    private final LiveSettings settings;
     private final Supplier<MetadataImage> image;
     private final StatusExchange exchange;
     private final EarlyTrims trims;
@@ -84,7 +84,8 @@ private final LiveSettings settings;
             Supplier<MetadataImage> image) {
         this.disk = disk;
         this.disks = disks;
-        this.store = store;this.settings = settings;
+        this.store = store;
+        this.settings = settings;
         this.image = image;
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
@@ -94,11 +95,11 @@ private final LiveSettings settings;
 
     /** Measures once before it returns. To be called before replicas start. */
     public void start(StartReserve reserve) {
-reserve.keep();
+        reserve.keep();
         measure(image.get());
         store.appendGate(pause);
         var unusedReserve = thread.scheduleWithFixedDelay(reserve::keep, 10, 10, TimeUnit.SECONDS);
-var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
     private void run() {
@@ -236,7 +237,10 @@ var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILL
     public DiskState state() {
         return DiskState.newBuilder()
                 .setRoomBytes(disk.roomBytes())
-                .setTrimPercent(settings.current().integer(Setting.DISK_TRIM_PERCENT)).setRefusePercent(settings.current().integer(Setting.DISK_REFUSE_PERCENT)).setDeletesUnconsumed(settings.current().deletesUnconsumed()).setShortOfSpace(disk.isShort())
+                .setTrimPercent(settings.current().integer(Setting.DISK_TRIM_PERCENT))
+                .setRefusePercent(settings.current().integer(Setting.DISK_REFUSE_PERCENT))
+                .setDeletesUnconsumed(settings.current().deletesUnconsumed())
+                .setShortOfSpace(disk.isShort())
                 .setFilling(isFilling())
                 .setSecondsLeft(forecast.secondsLeft())
                 .setPausedReplicas(pause.paused().size())

@@ -98,10 +98,14 @@ final class GroupMove {
                         group, link.partition().topic().uid(), classic, offsets.sum(group, link.topic()), withPop))
                 .distinct()
                 .toList());
-        try {UnmovedGroups.mark(source, target, topics);} catch (RuntimeException e) {
-job.warn().accept("the list of groups that have not moved is left for the mirror to update: " + e.getMessage());
-}
-print(moves, classic, handover.size());
+        try {
+            UnmovedGroups.mark(source, target, topics);
+        } catch (RuntimeException e) {
+            job.warn()
+                    .accept("the list of groups that have not moved is left for the mirror to update: "
+                            + e.getMessage());
+        }
+        print(moves, classic, handover.size());
     }
 
     /** The selected topics in which the group has offsets, without its retry topics. */

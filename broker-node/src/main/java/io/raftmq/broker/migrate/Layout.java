@@ -89,7 +89,9 @@ record Layout(String topic, List<Link> links, List<SourceQueue> unassigned, Map<
             }
         }
         // A source that has this cluster's checkpoints is this cluster, and each copy would be copied again.
-        if (all.stream().anyMatch(link -> link.queue().broker().equals(Routes.BROKER) && source.offset(target.checkpointGroup(), topic, link.queue()) >= 0)) {
+        if (all.stream()
+                .anyMatch(link -> link.queue().broker().equals(Routes.BROKER)
+                        && source.offset(target.checkpointGroup(), topic, link.queue()) >= 0)) {
             throw new IllegalArgumentException(
                     "--from names this RaftMQ cluster itself; give it RocketMQ's name server");
         }

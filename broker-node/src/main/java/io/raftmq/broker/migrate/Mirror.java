@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class Mirror {
     private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long MARK_NANOS = TimeUnit.MINUTES.toNanos(5);
-private static final long MIN_PAUSE_MS = 50;
+    private static final long MIN_PAUSE_MS = 50;
     private static final long MAX_PAUSE_MS = 1_000;
     private static final long SILENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int MAX_LISTED = 5;
@@ -43,7 +43,7 @@ private static final long MIN_PAUSE_MS = 50;
 
     private final Map<String, String> failing = new ConcurrentSkipListMap<>();
     private long markDueNanos = System.nanoTime();
-private long rateFreeNanos = System.nanoTime();
+    private long rateFreeNanos = System.nanoTime();
 
     Mirror(Migration.Job job, Migration.MirrorOptions options, Source source, Target target) {
         this.job = job;
@@ -108,12 +108,12 @@ private long rateFreeNanos = System.nanoTime();
         }
         surveys.forEach(survey -> survey.warnings().forEach(job.warn()));
         grown.forEach(topic -> attempt("topic " + topic, () -> follow(topic)));
-if (!grown.isEmpty() || System.nanoTime() - markDueNanos > 0) {
-attempt("the list of groups that have not moved", () -> {
-UnmovedGroups.mark(source, target, topics.keySet());
-markDueNanos = System.nanoTime() + MARK_NANOS;
-});
-}
+        if (!grown.isEmpty() || System.nanoTime() - markDueNanos > 0) {
+            attempt("the list of groups that have not moved", () -> {
+                UnmovedGroups.mark(source, target, topics.keySet());
+                markDueNanos = System.nanoTime() + MARK_NANOS;
+            });
+        }
     }
 
     /** A second try covers a topic that another mirror has just created. */

@@ -1,8 +1,7 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.client.TopicDescription;
-import java.util.stream.IntStream;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.wire.SystemTopic;
 import java.util.HashSet;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point of {@code raftmq migrate}, and what its steps share. */
@@ -94,11 +94,16 @@ public final class RocketMqMigration implements Migration {
     }
 
     private static boolean hasCheckpoint(Target target, TopicDescription topic) {
-return IntStream.range(0, topic.partitions().size()).filter(number -> !Target.isOffline(topic, number)).limit(1)
-.anyMatch(number -> !new TargetPartition(target, topic, number).bounds().getMetadata().isEmpty());
-}
+        return IntStream.range(0, topic.partitions().size())
+                .filter(number -> !Target.isOffline(topic, number))
+                .limit(1)
+                .anyMatch(number -> !new TargetPartition(target, topic, number)
+                        .bounds()
+                        .getMetadata()
+                        .isEmpty());
+    }
 
-/** The source offset of the first copy from an offset on; the mirror's next one if there is none. */
+    /** The source offset of the first copy from an offset on; the mirror's next one if there is none. */
     static long firstCopy(Layout.Link link, long from) {
         long[] first = {link.position().next()};
         link.partition().scan(from, link.position().offset(), true, (offset, copy) -> {

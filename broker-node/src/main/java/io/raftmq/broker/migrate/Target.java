@@ -1,12 +1,9 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.runtime.MirrorGroups;
-import java.util.List;
-import io.raftmq.meta.model.Replica;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
-import io.raftmq.broker.runtime.Audience;
+import io.raftmq.broker.runtime.MirrorGroups;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ClusterDescription;
@@ -38,10 +35,12 @@ import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.client.wire.proto.UnsubscribeResponse;
+import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -67,8 +66,8 @@ final class Target implements AutoCloseable {
         }
         this.admin = admin;
         this.options = options;
-        checkpointGroup = MirrorGroups.PREFIX
-                + Integer.toHexString(cluster.clusterId().hashCode());
+        checkpointGroup =
+                MirrorGroups.PREFIX + Integer.toHexString(cluster.clusterId().hashCode());
         ClientTls tls = ClientTls.of(options);
         threads = new ClientThreads("migrate", 1);
         connections = new Connections(options, tls, threads);
@@ -87,15 +86,17 @@ final class Target implements AutoCloseable {
     }
 
     static boolean isOffline(TopicDescription topic, int partition) {
-return partition < topic.partitions().size() && topic.partitions().get(partition).replicas().equals(List.of(Replica.UNKNOWN_NODE));
-}
+        return partition < topic.partitions().size()
+                && topic.partitions().get(partition).replicas().equals(List.of(Replica.UNKNOWN_NODE));
+    }
 
-/** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
+    /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
     <T> Reply<T> call(TopicDescription topic, int partition, ApiKey api, MessageLite header, Parser<T> parser) {
         if (isOffline(topic, partition)) {
-throw new MigrationException("partition " + partition + " of topic " + topic.name() + " is offline: restore it from a backup, or delete the topic here");
-}
-return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+            throw new MigrationException("partition " + partition + " of topic " + topic.name()
+                    + " is offline: restore it from a backup, or delete the topic here");
+        }
+        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
                 topic.name(),
                 new LeaderCalls.Tie(topic.uid(), FailureCode.UNKNOWN_TOPIC),
                 partition,

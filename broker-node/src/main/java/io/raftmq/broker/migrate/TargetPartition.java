@@ -54,7 +54,8 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
     /** The group's offset, with the partition's bounds. */
     FetchOffsetResponse offsetOf(String group) {
         FetchOffsetRequest request = FetchOffsetRequest.newBuilder()
-                .setGroup(group).setAnyMirror(group.equals(target.checkpointGroup()))
+                .setGroup(group)
+                .setAnyMirror(group.equals(target.checkpointGroup()))
                 .setTopicUid(topic.uid())
                 .setPartition(partition)
                 .build();
@@ -134,14 +135,17 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
         return position.afterCopies(messages, header.producerEpoch(), header.firstSequence(), copies.end());
     }
 
-    void checkpoint(Position position) { commit(target.checkpointGroup(), position.offset(), position.text());}
+    void checkpoint(Position position) {
+        commit(target.checkpointGroup(), position.offset(), position.text());
+    }
 
-void commit(String group, long offset, String note) {
+    void commit(String group, long offset, String note) {
         CommitOffsetRequest request = CommitOffsetRequest.newBuilder()
                 .setGroup(group)
                 .setTopicUid(topic.uid())
                 .setPartition(partition)
-                .setOffset(offset).setMetadata(note)
+                .setOffset(offset)
+                .setMetadata(note)
                 .build();
         call(ApiKey.COMMIT_OFFSET, request, CommitOffsetResponse.parser());
     }

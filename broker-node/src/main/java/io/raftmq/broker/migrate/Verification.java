@@ -1,13 +1,9 @@
 package io.raftmq.broker.migrate;
 
-import io.raftmq.broker.gateway.common.TopicNames;
-import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
-import io.raftmq.client.wire.proto.EarlyDeletion;
-import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -97,7 +93,6 @@ final class Verification {
                 ? "RocketMQ may be switched off."
                 : "The selected topics and groups no longer need RocketMQ. Others may: verify without --topic and --group.";
     }
-
 
     private void warnOfAbandonedTransactions() {
         for (String broker : source.brokers()) {

@@ -1,13 +1,13 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.query.MessageStories;
-import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
+import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.state.Changes;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.ReplayAfterGap;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionSalvage {
     public static final String LOST_GROUPS = ReplayAfterGap.LOST_GROUPS;
 
-private static final int PAGE = 1_000;
+    private static final int PAGE = 1_000;
 
     private final LoadedState loaded;
-private final long storedEnd;
+    private final long storedEnd;
     private final Map<KeyHash, Long> keys = new HashMap<>();
     private @Nullable ReplayAfterGap afterGap;
     private long term;
@@ -40,7 +40,8 @@ private final long storedEnd;
     private long missing;
 
     public PartitionSalvage(StateReader state) {
-        loaded = new LoadedState(state); storedEnd = loaded.state.head.endOffset();
+        loaded = new LoadedState(state);
+        storedEnd = loaded.state.head.endOffset();
     }
 
     /** The retained offsets whose batches are in the given Raft entries. To be called before any replay. */
@@ -70,8 +71,11 @@ private final long storedEnd;
 
     /** As {@link PartitionMachine#replay}, but the payload may be a {@link Tombstone}. */
     public void replay(long raftIndex, long entryTerm, ByteBuffer payload, StateWriter out) {
-        if (entryTerm != term) {term = entryTerm; nextOrdinal = loaded.state.head.chainNextIn(term);}
-if (Tombstone.is(payload)) {
+        if (entryTerm != term) {
+            term = entryTerm;
+            nextOrdinal = loaded.state.head.chainNextIn(term);
+        }
+        if (Tombstone.is(payload)) {
             if (afterGap == null) {
                 afterGap = firstGap(raftIndex, out);
             }
@@ -79,7 +83,7 @@ if (Tombstone.is(payload)) {
             missing++;
             return;
         }
-        
+
         EntryReader entry = new EntryReader(payload);
         // After a gap a void entry may pass for the next one. The true one must count then too: a duplicate is better
         // than a loss.
@@ -91,19 +95,29 @@ if (Tombstone.is(payload)) {
     }
 
     private ReplayAfterGap firstGap(long raftIndex, StateWriter out) {
-MessageStories stories = new MessageStories(loaded.reader, loaded.state, loaded.queue);
-// The rows of later messages are only in the batch, where their priorities cannot be looked up.
-ReplayAfterGap replay = new ReplayAfterGap(loaded.state, keys, (group, offset) -> offset < storedEnd ? stories.isReached(group, offset) : offset < group.cursor());
-EntryBuilder entry = new EntryBuilder(0, 0, 0);
-entry.add(new PartitionRecord.OpenGroup(LOST_GROUPS));
-loaded.apply(new EntryReader(entry.build()), raftIndex, term, out, (record, at, changes) -> replay.noteLostGroups(at, changes));
-return replay;
-}
+        MessageStories stories = new MessageStories(loaded.reader, loaded.state, loaded.queue);
+        // The rows of later messages are only in the batch, where their priorities cannot be looked up.
+        ReplayAfterGap replay = new ReplayAfterGap(
+                loaded.state,
+                keys,
+                (group, offset) -> offset < storedEnd ? stories.isReached(group, offset) : offset < group.cursor());
+        EntryBuilder entry = new EntryBuilder(0, 0, 0);
+        entry.add(new PartitionRecord.OpenGroup(LOST_GROUPS));
+        loaded.apply(
+                new EntryReader(entry.build()),
+                raftIndex,
+                term,
+                out,
+                (record, at, changes) -> replay.noteLostGroups(at, changes));
+        return replay;
+    }
 
-/** As of the last replayed entry. */
-public GroupStandings groups() {return loaded.groups;}
+    /** As of the last replayed entry. */
+    public GroupStandings groups() {
+        return loaded.groups;
+    }
 
-private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
+    private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
         loaded.state.apply(record, at, changes);
         ReplayAfterGap.noteKeys(record, at.timeMs(), keys);
     }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.meta.model.GroupSettings;
-import java.util.function.Function;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.KeyTableLayout;
 import io.raftmq.broker.partition.format.StateKeys;
@@ -14,8 +12,10 @@ import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.proto.RestoreSurvey;
 import io.raftmq.client.wire.proto.RestoreSurveyRequest;
+import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.StateReader;
 import java.nio.BufferUnderflowException;
+import java.util.function.Function;
 
 /** What a restore needs to know of a stored state that no replica has loaded. */
 public final class StateSurvey {
@@ -43,7 +43,12 @@ public final class StateSurvey {
     }
 
     private static void count(
-            byte[] key, byte[] value, RestoreSurveyRequest terms, Function<String, GroupSettings> settings, long nowMs, RestoreSurvey.Builder sum) {
+            byte[] key,
+            byte[] value,
+            RestoreSurveyRequest terms,
+            Function<String, GroupSettings> settings,
+            long nowMs,
+            RestoreSurvey.Builder sum) {
         if (isLike(key, StateKeys.head())) {
             Pauses earlier = PartitionHead.decode(value).pauses();
             Pauses pauses = terms.getPausesDeadlines() ? earlier.pausedAt(terms.getTimeMs()) : earlier;
@@ -56,9 +61,11 @@ public final class StateSurvey {
             }
         } else if (isLike(key, StateKeys.group(0))) {
             String name = StateValues.group(StateKeys.groupOf(key), value).name();
-long keptMs = settings.apply(name).deadLetterRetentionMs();
-sum.addGroups(name);
-if (!terms.getPausesDeadlines()) {sum.putLetterCutoffsMs(StateKeys.groupOf(key), keptMs < 0 ? 0 : nowMs - keptMs);}
+            long keptMs = settings.apply(name).deadLetterRetentionMs();
+            sum.addGroups(name);
+            if (!terms.getPausesDeadlines()) {
+                sum.putLetterCutoffsMs(StateKeys.groupOf(key), keptMs < 0 ? 0 : nowMs - keptMs);
+            }
         } else if (isLike(key, StateKeys.traits(0))) {
             // The store time is in another row; it is no later than the backup.
             long expired = BatchTraits.decodeAll(value).stream()
@@ -73,7 +80,10 @@ if (!terms.getPausesDeadlines()) {sum.putLetterCutoffsMs(StateKeys.groupOf(key),
             }
         } else if (DeadLetterLayout.isLetter(key)) {
             sum.setDeadLetters(sum.getDeadLetters() + 1);
-if (DeadLetterLayout.letter(key, value).deadMs() <= sum.getLetterCutoffsMsOrDefault(StateKeys.groupOf(key), 0)) {sum.setExpiredLetters(sum.getExpiredLetters() + 1);}
+            if (DeadLetterLayout.letter(key, value).deadMs()
+                    <= sum.getLetterCutoffsMsOrDefault(StateKeys.groupOf(key), 0)) {
+                sum.setExpiredLetters(sum.getExpiredLetters() + 1);
+            }
         } else {
             long forgetAtMs = Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
             if (forgetAtMs > terms.getTimeMs() && forgetAtMs <= nowMs) {

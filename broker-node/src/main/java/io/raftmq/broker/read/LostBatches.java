@@ -17,11 +17,11 @@ public final class LostBatches {
     }
 
     /** Also finds those that nobody has read, at the cost of an index lookup. Every entry of a partition is longer than a tombstone. */
-public static boolean lookUp(QueueEntry located, RaftGroup group) {
-return isKnown(located, group) || group.looksLost(located.raftIndex());
-}
+    public static boolean lookUp(QueueEntry located, RaftGroup group) {
+        return isKnown(located, group) || group.looksLost(located.raftIndex());
+    }
 
-/** Reads the entries of all parcels, so that one retry gets past every lost one among them. */
+    /** Reads the entries of all parcels, so that one retry gets past every lost one among them. */
     static void discover(List<Parcel> parcels, RaftGroup group) {
         for (Parcel parcel : parcels) {
             try {

@@ -92,7 +92,7 @@ public final class Coordinator {
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
         repairGaps();
-completeBetterLogs();
+        completeBetterLogs();
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -149,21 +149,33 @@ completeBetterLogs();
     }
 
     /** The longest log continues. A survivor that has applied what that one lost gets the rest of it, and continues instead. */
-private void completeBetterLogs() {
-Set<Integer> changed = new HashSet<>();
-for (Copies copies : Copies.of(statuses.keySet().stream().map(this::surveyOf).toList()).values()) {
-copies.source().ifPresent(source -> copies.betterButShorter(source)
-.filter(node -> surveyOf(node).getClusterId().equals(surveyOf(source).getClusterId())).ifPresent(node -> {
-repaired += GapRepair.copyTail(survivor(source), copies.on(source), survivor(node), copies.on(node).getLastIndex());
-changed.add(node);
-}));
-}
-changed.forEach(node -> statuses.put(node, survivor(node).status()));
-}
+    private void completeBetterLogs() {
+        Set<Integer> changed = new HashSet<>();
+        for (Copies copies : Copies.of(
+                        statuses.keySet().stream().map(this::surveyOf).toList())
+                .values()) {
+            copies.source()
+                    .ifPresent(source -> copies.betterButShorter(source)
+                            .filter(node -> surveyOf(node)
+                                    .getClusterId()
+                                    .equals(surveyOf(source).getClusterId()))
+                            .ifPresent(node -> {
+                                repaired += GapRepair.copyTail(
+                                        survivor(source),
+                                        copies.on(source),
+                                        survivor(node),
+                                        copies.on(node).getLastIndex());
+                                changed.add(node);
+                            }));
+        }
+        changed.forEach(node -> statuses.put(node, survivor(node).status()));
+    }
 
-private Survivor survivor(int node) {return Objects.requireNonNull(survivors.get(node));}
+    private Survivor survivor(int node) {
+        return Objects.requireNonNull(survivors.get(node));
+    }
 
-private RecoverySurvey surveyOf(int node) {
+    private RecoverySurvey surveyOf(int node) {
         return Objects.requireNonNull(statuses.get(node)).getSurvey();
     }
 

@@ -46,28 +46,38 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
     }
 
     /**
- * Decides about the copies that release 0.2.0 set aside. They are usable unless the partition has continued without them.
- *
- * @param knownTerm the partition's term in the metadata
- */
-Copies revived(long knownTerm) {
-boolean continued = !nodes(copy -> isUsable(copy) && !copy.getRevivable()).isEmpty();
-SortedMap<Integer, RecoveryCopy> decided = new TreeMap<>(byNode);
-decided.replaceAll((node, copy) -> copy.getRevivable() && (continued || knownTerm > copy.getLastTerm() + PartitionJumps.TERMS / 2)
-? copy.toBuilder().setUnusable("an earlier recovery set it aside").setCorrupt(true).build() : copy);
-return new Copies(decided);
-}
+     * Decides about the copies that release 0.2.0 set aside. They are usable unless the partition has continued without them.
+     *
+     * @param knownTerm the partition's term in the metadata
+     */
+    Copies revived(long knownTerm) {
+        boolean continued =
+                !nodes(copy -> isUsable(copy) && !copy.getRevivable()).isEmpty();
+        SortedMap<Integer, RecoveryCopy> decided = new TreeMap<>(byNode);
+        decided.replaceAll((node, copy) ->
+                copy.getRevivable() && (continued || knownTerm > copy.getLastTerm() + PartitionJumps.TERMS / 2)
+                        ? copy.toBuilder()
+                                .setUnusable("an earlier recovery set it aside")
+                                .setCorrupt(true)
+                                .build()
+                        : copy);
+        return new Copies(decided);
+    }
 
-/** A node that would lose less than the source, and lacks only the end of the source's log. */
-Optional<Integer> betterButShorter(int source) {
-RecoveryCopy log = on(source);
-return nodes(copy -> isUsable(copy) && copy.getMember() && copy.getRevivable() == log.getRevivable()
-&& copy.getLoss().getUnappliedEntries() < log.getLoss().getUnappliedEntries()
-&& copy.getLastIndex() < log.getLastIndex() && contains(log, copy.getLastIndex(), copy.getLastTerm()))
-.stream().max(Comparator.comparingLong(node -> on(node).getAppliedIndex()));
-}
+    /** A node that would lose less than the source, and lacks only the end of the source's log. */
+    Optional<Integer> betterButShorter(int source) {
+        RecoveryCopy log = on(source);
+        return nodes(copy -> isUsable(copy)
+                        && copy.getMember()
+                        && copy.getRevivable() == log.getRevivable()
+                        && copy.getLoss().getUnappliedEntries() < log.getLoss().getUnappliedEntries()
+                        && copy.getLastIndex() < log.getLastIndex()
+                        && contains(log, copy.getLastIndex(), copy.getLastTerm()))
+                .stream()
+                .max(Comparator.comparingLong(node -> on(node).getAppliedIndex()));
+    }
 
-/** The usable copy that has applied most: up to there the history is certain. */
+    /** The usable copy that has applied most: up to there the history is certain. */
     Optional<RecoveryCopy> mostApplied() {
         return byNode.values().stream()
                 .filter(Copies::isUsable)
@@ -80,11 +90,15 @@ return nodes(copy -> isUsable(copy) && copy.getMember() && copy.getRevivable() =
      */
     Optional<Integer> source() {
         return mostApplied()
-                .flatMap(certain -> nodes(copy -> isUsable(copy) && contains(copy, certain.getAppliedIndex(), certain.getAppliedTerm())).stream()
-                        .max(Comparator.comparingLong((Integer node) -> on(node).getLastTerm())
-                                .thenComparingLong(node -> on(node).getLastIndex())
-                                .thenComparing(node -> on(node).getMember())
-                                .thenComparingLong(node -> -on(node).getLoss().getUnappliedEntries())));
+                .flatMap(certain ->
+                        nodes(copy -> isUsable(copy)
+                                        && contains(copy, certain.getAppliedIndex(), certain.getAppliedTerm()))
+                                .stream()
+                                .max(Comparator.comparingLong((Integer node) -> on(node).getLastTerm())
+                                        .thenComparingLong(node -> on(node).getLastIndex())
+                                        .thenComparing(node -> on(node).getMember())
+                                        .thenComparingLong(
+                                                node -> -on(node).getLoss().getUnappliedEntries())));
     }
 
     /** Whether a usable copy can follow the source's log without replaying an entry that is given up. */

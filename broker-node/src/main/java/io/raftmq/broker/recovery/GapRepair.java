@@ -27,34 +27,44 @@ final class GapRepair {
         for (RecoveryCopy copy : survey.getCopiesList()) {
             for (RecoveryGap gap : copy.getGapsList()) {
                 copied += copy(donor, target, gap);
-}}
-return copied;
-}
+            }
+        }
+        return copied;
+    }
 
-/** Appends the entries of the donor's log after {@code end}, up to the first that it cannot read; returns their number. */
-static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long end) {
-long limit = log.getGapsList().stream().filter(gap -> gap.getLastIndex() > end).mapToLong(gap -> gap.getFirstIndex() - 1).reduce(log.getLastIndex(), Math::min);
-GroupId id = new GroupId(log.getTopicUid(), log.getPartition());
-long copied = 0;
-for (int i = 0; i < log.getTermsCount(); i++) {
-long term = log.getTerms(i).getTerm();
-long first = Math.max(end + 1, log.getTerms(i).getFirstIndex());
-long last = i + 1 < log.getTermsCount() ? Math.min(limit, log.getTerms(i + 1).getFirstIndex() - 1) : limit;
-if (first <= last) {copied += copy(donor, target, describe(id, new LogGap(first, last, term, term, last)));}
-}
-return copied;
-}
+    /** Appends the entries of the donor's log after {@code end}, up to the first that it cannot read; returns their number. */
+    static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long end) {
+        long limit = log.getGapsList().stream()
+                .filter(gap -> gap.getLastIndex() > end)
+                .mapToLong(gap -> gap.getFirstIndex() - 1)
+                .reduce(log.getLastIndex(), Math::min);
+        GroupId id = new GroupId(log.getTopicUid(), log.getPartition());
+        long copied = 0;
+        for (int i = 0; i < log.getTermsCount(); i++) {
+            long term = log.getTerms(i).getTerm();
+            long first = Math.max(end + 1, log.getTerms(i).getFirstIndex());
+            long last = i + 1 < log.getTermsCount()
+                    ? Math.min(limit, log.getTerms(i + 1).getFirstIndex() - 1)
+                    : limit;
+            if (first <= last) {
+                copied += copy(donor, target, describe(id, new LogGap(first, last, term, term, last)));
+            }
+        }
+        return copied;
+    }
 
-private static long copy(Survivor donor, Survivor target, RecoveryGap gap) {
-long copied = 0;
-RecoveryEntries found = donor.read(gap);
-while (found.getEntriesCount() > 0) {
-target.fill(found);
-copied += found.getEntriesCount();
-found = donor.read(gap.toBuilder().setFirstIndex(found.getFirstIndex() + found.getEntriesCount()).build());
-}
-return copied;
-}
+    private static long copy(Survivor donor, Survivor target, RecoveryGap gap) {
+        long copied = 0;
+        RecoveryEntries found = donor.read(gap);
+        while (found.getEntriesCount() > 0) {
+            target.fill(found);
+            copied += found.getEntriesCount();
+            found = donor.read(gap.toBuilder()
+                    .setFirstIndex(found.getFirstIndex() + found.getEntriesCount())
+                    .build());
+        }
+        return copied;
+    }
 
     static RecoveryGap describe(GroupId id, LogGap gap) {
         return RecoveryGap.newBuilder()

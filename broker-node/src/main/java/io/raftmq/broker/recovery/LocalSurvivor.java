@@ -129,7 +129,7 @@ public final class LocalSurvivor implements Survivor {
             store.erase(id);
         } else if (group.getUsableList().contains(node())) {
             store.revive(id);
-Losses.giveUp(store, id, voters);
+            Losses.giveUp(store, id, voters);
         }
         if (group.getSetAsideList().contains(node())) {
             store.setAside(id);

@@ -1,8 +1,8 @@
 package io.raftmq.broker.recovery;
 
-import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.group.OffsetRange;
+import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.client.wire.proto.RecoveryLoss;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.state.ImageStore;
@@ -78,9 +78,11 @@ final class Losses {
     }
 
     /** The consumer groups as they will be once this node's log is committed up to {@code lastIndex}. */
-static GroupStandings groups(StoppedStore store, GroupId id, long lastIndex) {return partition(store, id, lastIndex, DRY_RUN).groups();}
+    static GroupStandings groups(StoppedStore store, GroupId id, long lastIndex) {
+        return partition(store, id, lastIndex, DRY_RUN).groups();
+    }
 
-private static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex, StateWriter out) {
+    private static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex, StateWriter out) {
         PartitionSalvage salvage = new PartitionSalvage(store.state(id));
         store.unapplied(id, lastIndex, entry -> salvage.replay(entry.index(), entry.term(), entry.payload(), out));
         return salvage;

@@ -95,8 +95,11 @@ final class MetadataEntries {
 
     private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
         List<MetaRecord> records = new ArrayList<>(subscribersMissNothing(plan, image));
-        ForgottenGroups.adopted(plan, image).forEach(group -> records.add(MetaRecord.newBuilder().setGroupSubscribed(GroupSubscribed.newBuilder().setGroup(GroupValues.of(group))).build()));
-records.add(NumberJumps.record(image)); // after them, since it raises the groups' versions
+        ForgottenGroups.adopted(plan, image)
+                .forEach(group -> records.add(MetaRecord.newBuilder()
+                        .setGroupSubscribed(GroupSubscribed.newBuilder().setGroup(GroupValues.of(group)))
+                        .build()));
+        records.add(NumberJumps.record(image)); // after them, since it raises the groups' versions
         if (plan.getRaisedLevel() > 0) {
             MetaRecord.Builder raised = MetaRecord.newBuilder();
             raised.getFeatureLevelRaisedBuilder().setLevel(plan.getRaisedLevel());

@@ -80,7 +80,8 @@ final class Planner {
         }
         RecoveryPlan.Builder plan = RecoveryPlan.newBuilder()
                 .setOldClusterId(metadata.getClusterId())
-                .addAllLostNodes(lost).addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
+                .addAllLostNodes(lost)
+                .addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
         surveys.values().forEach(survey -> plan.addSurvivors(survivor(survey)));
         plan.addGroups(
                 group(RecoveryPlacement.getDefaultInstance(), Objects.requireNonNull(copies.remove(GroupId.METADATA))));
@@ -100,7 +101,8 @@ final class Planner {
             }
         });
         if (metadata.getFeatureLevel() < FeatureLevel.LOST_ENTRIES
-                && (surveys.values().stream().anyMatch(Planner::hasGaps) || plan.getGroupsList().stream().anyMatch(RecoveryGroup::hasLoss))) {
+                && (surveys.values().stream().anyMatch(Planner::hasGaps)
+                        || plan.getGroupsList().stream().anyMatch(RecoveryGroup::hasLoss))) {
             plan.setRaisedLevel(FeatureLevel.LOST_ENTRIES);
         }
         String id = ClusterLineage.successor(
@@ -162,7 +164,8 @@ final class Planner {
         List<Integer> whole = members.stream()
                 .filter(node -> !found.on(node).getMayHaveLostEntries())
                 .toList();
-        boolean majority = members.contains(source) && !log.getRevivable()
+        boolean majority = members.contains(source)
+                && !log.getRevivable()
                 && log.getLoss().getUnappliedEntries() == 0
                 && isMajority(whole, log.getVotersList())
                 && (log.getOldVotersCount() == 0 || isMajority(whole, log.getOldVotersList()));

@@ -63,9 +63,11 @@ public final class RecoveryReport {
                             .formatted());
         }
         if (plan.getAdoptedCount() > 0) {
-text.append("The metadata has lost these consumer groups, which are registered again with their progress; check their settings: %s%n".formatted(String.join(", ", ForgottenGroups.names(plan))));
-}
-if (plan.getRaisedLevel() > 0) {
+            text.append(
+                    "The metadata has lost these consumer groups, which are registered again with their progress; check their settings: %s%n"
+                            .formatted(String.join(", ", ForgottenGroups.names(plan))));
+        }
+        if (plan.getRaisedLevel() > 0) {
             text.append(
                     "Giving up entries raises the feature level to %d, so older releases can no longer run this cluster.%n"
                             .formatted(plan.getRaisedLevel()));
@@ -79,7 +81,7 @@ if (plan.getRaisedLevel() > 0) {
         survivors(plan).forEach(json.putArray("survivors")::add);
         json.put("raisedFeatureLevel", plan.getRaisedLevel());
         ForgottenGroups.names(plan).forEach(json.putArray("groupsRegisteredAgain")::add);
-ArrayNode partitions = json.putArray("partitions");
+        ArrayNode partitions = json.putArray("partitions");
         for (RecoveryGroup group : plan.getGroupsList()) {
             ObjectNode row = isMetadata(group)
                     ? json.putObject("metadata")

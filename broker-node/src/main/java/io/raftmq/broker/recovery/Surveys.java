@@ -1,11 +1,11 @@
 package io.raftmq.broker.recovery;
 
-import io.raftmq.client.wire.proto.RecoveryConsumer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.client.wire.proto.RecoveryConsumer;
 import io.raftmq.client.wire.proto.RecoveryCopy;
 import io.raftmq.client.wire.proto.RecoveryNode;
 import io.raftmq.client.wire.proto.RecoveryPlacement;
@@ -52,8 +52,9 @@ final class Surveys {
             }
             survey.addCopies(copy);
         }
-        List<RecoveryConsumer> consumers = survey.getConsumersList().stream().distinct().toList();
-return survey.clearConsumers().addAllConsumers(consumers).build();
+        List<RecoveryConsumer> consumers =
+                survey.getConsumersList().stream().distinct().toList();
+        return survey.clearConsumers().addAllConsumers(consumers).build();
     }
 
     private static void readState(
@@ -68,13 +69,13 @@ return survey.clearConsumers().addAllConsumers(consumers).build();
         if (id.equals(GroupId.METADATA)) {
             MetadataSalvage metadata = Losses.metadata(store, copy.getLastIndex());
             describe(metadata.image(), survey.setNextTopicUid(metadata.firstUncertainUid()));
-survey.addAllKnownGroups(metadata.knownGroups()).setSubscriptionFloor(metadata.certainFloor());
+            survey.addAllKnownGroups(metadata.knownGroups()).setSubscriptionFloor(metadata.certainFloor());
         } else {
             PartitionMachine partition = new PartitionMachine(PartitionLimits.DEFAULT);
             partition.load(store.state(id));
             copy.setEndOffset(partition.endOffset()).setTimeMs(partition.groupTimeMs());
-copy.setRevivable(store.isRevivable(id));
-survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), Losses.groups(store, id, copy.getLastIndex())));
+            copy.setRevivable(store.isRevivable(id));
+            survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), Losses.groups(store, id, copy.getLastIndex())));
         }
     }
 

@@ -21,7 +21,6 @@ import java.util.function.Predicate;
  * @param registered the groups that are subscribed to it, whether they have begun to read or not
  */
 public record Audience(String topic, Predicate<String> subscribes, List<ConsumerGroup> registered) {
-    
 
     /** Every topic's audience, by uid. */
     public static Map<Long, Audience> byTopic(MetadataImage image) {
@@ -67,7 +66,9 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
      */
     long consumedOffset(PartitionMachine machine) {
         Map<String, Long> positions = positions(machine);
-        return positions.isEmpty() || MirrorGroups.hasUnmovedGroups(machine) || !registered.stream().allMatch(group -> positions.containsKey(group.name()))
+        return positions.isEmpty()
+                        || MirrorGroups.hasUnmovedGroups(machine)
+                        || !registered.stream().allMatch(group -> positions.containsKey(group.name()))
                 ? machine.logStartOffset()
                 : Collections.min(positions.values());
     }

@@ -1,6 +1,5 @@
 package io.raftmq.broker.runtime;
 
-import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
@@ -19,6 +18,7 @@ import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.read.LostBatches;
@@ -345,12 +345,12 @@ public final class LeaderContext {
     }
 
     /** Whether the message that took a dedupe key was in an entry that was given up. */
-public boolean wasGivenUp(KeyedMessage message) {
-QueueEntry batch = machine.stories().entryOf(message);
-return batch != null && LostBatches.lookUp(machine.messages().located(batch), group);
-}
+    public boolean wasGivenUp(KeyedMessage message) {
+        QueueEntry batch = machine.stories().entryOf(message);
+        return batch != null && LostBatches.lookUp(machine.messages().located(batch), group);
+    }
 
-/** Logs and counts that a consumer group goes past lost messages. */
+    /** Logs and counts that a consumer group goes past lost messages. */
     public void skippedLost(String consumerGroup, long firstOffset, long count) {
         LOG.warn(
                 "group {}: consumer group {} skips offsets {} to {}, which were lost with a corrupt entry",

@@ -1,15 +1,15 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.meta.model.GroupSettings;
-import io.raftmq.meta.model.RetryPolicy;
-import io.raftmq.client.wire.proto.WhenExhausted;
-import io.raftmq.client.wire.proto.ExpiredTo;
-import io.raftmq.broker.partition.model.story.RedeliveryId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.held.HeldRun;
+import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.client.wire.proto.ExpiredTo;
+import io.raftmq.client.wire.proto.WhenExhausted;
+import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.RetryPolicy;
 import io.raftmq.store.Tombstone;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,9 +73,10 @@ final class PartitionSalvageTest {
             assertThat(expected)
                     .as("missing without entry %d, seed %d", lost.index(), SEED)
                     .isEmpty();
-for (String group : after.machine.groups().names()) {
-assertThat(after.machine.deadLetters().scan(group, 0, 10_000)).hasSize((int) after.machine.groups().backlog(group, 0).deadLetters());
-}
+            for (String group : after.machine.groups().names()) {
+                assertThat(after.machine.deadLetters().scan(group, 0, 10_000))
+                        .hasSize((int) after.machine.groups().backlog(group, 0).deadLetters());
+            }
 
             after.index = log.p.index;
             after.term = log.p.term;
@@ -98,38 +99,51 @@ assertThat(after.machine.deadLetters().scan(group, 0, 10_000)).hasSize((int) aft
     }
 
     @Test
-void resendsAndRedeliveriesAfterTheLossStillCount() {
-p.settings = new GroupSettings(new RetryPolicy.Ladder(List.of(0L)), 1, WhenExhausted.EXHAUSTED_DEAD_LETTER, 900_000, 3_600_000, ExpiredTo.EXPIRED_NOWHERE);
-p.produce(4);
-long lease = p.receive(4).leases().get(0).leaseId();
-p.change(0, 2, lease, 0, true);
-p.ack(2, 2, lease);
-p.produce(1);
-long lost = p.index;
-p.committed(p.leader.decideResend(TestPartition.GROUP, List.of(p.machine.deadLetters().scan(TestPartition.GROUP, 0, 1).get(0).number()), p.now));
-for (long offset : List.of(1, 2)) {
-p.committed(p.leader.decideRedeliver(TestPartition.GROUP, offset, new RedeliveryId(1, offset), p.now));
-}
+    void resendsAndRedeliveriesAfterTheLossStillCount() {
+        p.settings = new GroupSettings(
+                new RetryPolicy.Ladder(List.of(0L)),
+                1,
+                WhenExhausted.EXHAUSTED_DEAD_LETTER,
+                900_000,
+                3_600_000,
+                ExpiredTo.EXPIRED_NOWHERE);
+        p.produce(4);
+        long lease = p.receive(4).leases().get(0).leaseId();
+        p.change(0, 2, lease, 0, true);
+        p.ack(2, 2, lease);
+        p.produce(1);
+        long lost = p.index;
+        p.committed(p.leader.decideResend(
+                TestPartition.GROUP,
+                List.of(p.machine
+                        .deadLetters()
+                        .scan(TestPartition.GROUP, 0, 1)
+                        .get(0)
+                        .number()),
+                p.now));
+        for (long offset : List.of(1, 2)) {
+            p.committed(p.leader.decideRedeliver(TestPartition.GROUP, offset, new RedeliveryId(1, offset), p.now));
+        }
 
-TestPartition after = new TestPartition();
-salvage(entries(), lost, after);
-assertThat(after.machine.groups().lags()).containsEntry(TestPartition.GROUP, 3L);
-assertThat(after.machine.deadLetters().scan(TestPartition.GROUP, 0, 10)).isEmpty();
-}
+        TestPartition after = new TestPartition();
+        salvage(entries(), lost, after);
+        assertThat(after.machine.groups().lags()).containsEntry(TestPartition.GROUP, 3L);
+        assertThat(after.machine.deadLetters().scan(TestPartition.GROUP, 0, 10)).isEmpty();
+    }
 
-@Test
-void aRestoreAfterTheLossStillPausesDeadlines() {
-p.produce(1);
-p.machine.stopLeading();
-List<RandomPartitionLog.Entry> log = new ArrayList<>(entries());
-log.add(new RandomPartitionLog.Entry(2, 2, PartitionJumps.entryAfterRestore(p.now, null)));
+    @Test
+    void aRestoreAfterTheLossStillPausesDeadlines() {
+        p.produce(1);
+        p.machine.stopLeading();
+        List<RandomPartitionLog.Entry> log = new ArrayList<>(entries());
+        log.add(new RandomPartitionLog.Entry(2, 2, PartitionJumps.entryAfterRestore(p.now, null)));
 
-TestPartition after = new TestPartition();
-salvage(log, 1, after);
-assertThat(new LoadedState(after.state).state.head.pauses().isPaused()).isTrue();
-}
+        TestPartition after = new TestPartition();
+        salvage(log, 1, after);
+        assertThat(new LoadedState(after.state).state.head.pauses().isPaused()).isTrue();
+    }
 
-@Test
+    @Test
     void aLostTimerDoesNotPinTheLog() {
         long id = p.committed(p.leader.decideProduce(HeldBatches.timed(p.now + 1_000_000), p.now))
                 .heldId();

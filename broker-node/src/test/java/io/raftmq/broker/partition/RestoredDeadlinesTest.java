@@ -86,7 +86,8 @@ class RestoredDeadlinesTest {
         assertThat(List.of(unpaused.getMessages(), unpaused.getDeadLetters(), unpaused.getTransactions()))
                 .containsExactly(3L, 1L, 1L);
         assertThat(expiring(unpaused)).containsExactly(3L, 1L, 1L);
-        assertThat(expiring(StateSurvey.count(rows.setPausesDeadlines(true).build(), group -> p.settings, p.now + AWAY)))
+        assertThat(expiring(
+                        StateSurvey.count(rows.setPausesDeadlines(true).build(), group -> p.settings, p.now + AWAY)))
                 .containsExactly(1L, 1L, 0L);
     }
 

@@ -1,7 +1,7 @@
 package io.raftmq.client.admin;
 
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.NodeSettings;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SettingsChange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
@@ -40,16 +40,24 @@ final class ConfigCalls {
         new TreeMap<>(change.set())
                 .forEach((key, value) -> request.addChangesBuilder().setKey(key).setValue(value));
         new TreeSet<>(change.unset()).forEach(key -> request.addChangesBuilder().setKey(key));
-        try {return List.copyOf(calls.call(ApiKey.ALTER_CONFIG, request.build(), AlterConfigResponse.parser())
-                .getUnconfirmedNodesList());
-    } catch (RaftMqException e) {throw withUpgradeHint(e);}
-}
+        try {
+            return List.copyOf(calls.call(ApiKey.ALTER_CONFIG, request.build(), AlterConfigResponse.parser())
+                    .getUnconfirmedNodesList());
+        } catch (RaftMqException e) {
+            throw withUpgradeHint(e);
+        }
+    }
 
-/** A node of 0.2.0 takes a newer setting for a typing error, whether it serves the request or only checks it. */
-static RaftMqException withUpgradeHint(RaftMqException refusal) {
-return String.valueOf(refusal.getMessage()).contains("disk.full.policy: unknown setting")
-? new RaftMqException(refusal.code(), false, false, refusal.getMessage() + ". disk.full.policy needs release 0.3.0: upgrade all nodes first") : refusal;
-}
+    /** A node of 0.2.0 takes a newer setting for a typing error, whether it serves the request or only checks it. */
+    static RaftMqException withUpgradeHint(RaftMqException refusal) {
+        return String.valueOf(refusal.getMessage()).contains("disk.full.policy: unknown setting")
+                ? new RaftMqException(
+                        refusal.code(),
+                        false,
+                        false,
+                        refusal.getMessage() + ". disk.full.policy needs release 0.3.0: upgrade all nodes first")
+                : refusal;
+    }
 
     private static NodeSettings.Entry entry(ConfigEntry entry) {
         NodeSettings.Origin origin = switch (entry.getOrigin()) {

@@ -123,10 +123,12 @@ final class Descriptions {
         return Shown.of(table.toString(), rows);
     }
 
-    static Shown topic(TopicDescription topic) { return topic(topic, null);}
+    static Shown topic(TopicDescription topic) {
+        return topic(topic, null);
+    }
 
-/** @param inherited the disk-full policy of a topic that sets none; null if it is not known */
-static Shown topic(TopicDescription topic, @Nullable String inherited) {
+    /** @param inherited the disk-full policy of a topic that sets none; null if it is not known */
+    static Shown topic(TopicDescription topic, @Nullable String inherited) {
         TopicSettings settings = topic.settings();
         String text = "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ")"
                 + ", replicas " + settings.replicationFactor()
@@ -135,7 +137,8 @@ static Shown topic(TopicDescription topic, @Nullable String inherited) {
                 + ", flush " + settings.flush()
                 + ", max message bytes " + settings.maxMessageBytes()
                 + ", dedupe window " + retention(settings.dedupeWindow())
-                + (settings.diskFullPolicy() == null ? "" : ", disk-full policy " + settings.diskFullPolicy()) + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)") + "\n";
+                + (settings.diskFullPolicy() == null ? "" : ", disk-full policy " + settings.diskFullPolicy())
+                + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)") + "\n";
         Duration retention = settings.retention();
         Duration window = settings.dedupeWindow();
         return Shown.of(

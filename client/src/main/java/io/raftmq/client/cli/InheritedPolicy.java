@@ -1,37 +1,46 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
-import io.raftmq.client.TopicDescription;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.NodeSettings;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Shown;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The disk-full policy of a topic that sets none. It is a setting of each partition's leader. */
 final class InheritedPolicy {
-private InheritedPolicy() {}
+    private InheritedPolicy() {}
 
-/** The topic's description with that policy. */
-static Shown describe(Admin admin, TopicDescription topic) {
-String policy = topic.settings().diskFullPolicy() == null ? ofLeaders(admin, topic) : null;
-Shown described = Descriptions.topic(topic, policy);
-Map<Object, @Nullable Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
-json.put("inheritedDiskFullPolicy", policy);
-return Shown.of(described.text(), json);
-}
+    /** The topic's description with that policy. */
+    static Shown describe(Admin admin, TopicDescription topic) {
+        String policy = topic.settings().diskFullPolicy() == null ? ofLeaders(admin, topic) : null;
+        Shown described = Descriptions.topic(topic, policy);
+        Map<Object, @Nullable Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
+        json.put("inheritedDiskFullPolicy", policy);
+        return Shown.of(described.text(), json);
+    }
 
-private static String ofLeaders(Admin admin, TopicDescription topic) {
-try {
-String policies = topic.partitions().stream().map(TopicDescription.Partition::leader).distinct().filter(ClientCommand.live(admin.describeCluster())::contains)
-.map(node -> admin.nodeSettings(node).get("disk.full.policy").map(NodeSettings.Entry::value).orElse("delete").toUpperCase(Locale.ROOT))
-.distinct().sorted().collect(Collectors.joining(" or "));
-return policies.isEmpty() ? "UNKNOWN" : policies;
-} catch (RaftMqException e) {
-return "UNKNOWN"; // such as for a user who may not read settings
-}
-}
+    private static String ofLeaders(Admin admin, TopicDescription topic) {
+        try {
+            String policies = topic.partitions().stream()
+                    .map(TopicDescription.Partition::leader)
+                    .distinct()
+                    .filter(ClientCommand.live(admin.describeCluster())::contains)
+                    .map(node -> admin.nodeSettings(node)
+                            .get("disk.full.policy")
+                            .map(NodeSettings.Entry::value)
+                            .orElse("delete")
+                            .toUpperCase(Locale.ROOT))
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(" or "));
+            return policies.isEmpty() ? "UNKNOWN" : policies;
+        } catch (RaftMqException e) {
+            return "UNKNOWN"; // such as for a user who may not read settings
+        }
+    }
 }

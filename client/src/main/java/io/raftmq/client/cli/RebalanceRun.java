@@ -1,6 +1,5 @@
 package io.raftmq.client.cli;
 
-import java.util.stream.Collectors;
 import io.raftmq.client.Admin;
 import io.raftmq.client.MoveProgress;
 import io.raftmq.client.RaftMqClient;
@@ -10,6 +9,7 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,7 +83,10 @@ final class RebalanceRun {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"
-                        : Counts.of(progress.moving(), "partition") + " moving, " + progress.queued() + " queued" + progress.waiting().stream().map(why -> "\n  " + why).collect(Collectors.joining()),
+                        : Counts.of(progress.moving(), "partition") + " moving, " + progress.queued() + " queued"
+                                + progress.waiting().stream()
+                                        .map(why -> "\n  " + why)
+                                        .collect(Collectors.joining()),
                 Json.map("queued", progress.queued(), "moving", progress.moving(), "waiting", progress.waiting()));
     }
 

@@ -105,7 +105,7 @@ final class RestoreCommand implements Callable<Integer> {
             BackupCalls cluster = ((ClusterAdmin) client.admin()).backups();
             RestorePlan plan = RestorePlan.of(backups, manifest, cluster, options);
             confirmation.require(root, RestorePlanText.of(plan));
-            
+
             new RestoreRun(cluster, backups, plan, paced).verifyAndRun(root::warn);
             List<String> names =
                     plan.topics().stream().map(each -> each.create().getName()).toList();

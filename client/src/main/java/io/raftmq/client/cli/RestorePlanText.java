@@ -35,7 +35,8 @@ final class RestorePlanText {
             table.row(
                     each.source().getName(),
                     create.getName(),
-                    partitions(plan, each), copies,
+                    partitions(plan, each),
+                    copies,
                     Units.text(kept),
                     Transfer.size(bytes));
             topics.add(Json.map(
@@ -120,15 +121,17 @@ final class RestorePlanText {
                 + Counts.of(counts.getTransactions(), "open transaction")
                 + "\nexpiring: " + Counts.of(counts.getBeyondRetention(), "message") + " by retention time, at least "
                 + counts.getBeyondTimeToLive() + " by time to live, "
-                 + Counts.of(counts.getExpiredLetters(), "dead letter")
+                + Counts.of(counts.getExpiredLetters(), "dead letter")
                 + ", " + Counts.of(counts.getExpiredTransactions(), "transaction") + ", "
                 + Counts.of(counts.getExpiredKeys(), "claim or dedupe key", "claims or dedupe keys");
     }
 
     private static String partitions(RestorePlan plan, RestorePlan.Target topic) {
-int chosen = topic.source().getName().equals(plan.options().topic()) ? plan.options().partitions().size() : 0;
-return (chosen == 0 ? "" : chosen + " of ") + topic.create().getPartitions();
-}
+        int chosen = topic.source().getName().equals(plan.options().topic())
+                ? plan.options().partitions().size()
+                : 0;
+        return (chosen == 0 ? "" : chosen + " of ") + topic.create().getPartitions();
+    }
 
     private static Map<String, @Nullable Object> holding(RestoreSurvey counts) {
         return Json.map(
@@ -140,7 +143,7 @@ return (chosen == 0 ? "" : chosen + " of ") + topic.create().getPartitions();
                 counts.getTransactions());
     }
 
-    private static Map<String, @Nullable Object> expiring( RestoreSurvey counts) {
+    private static Map<String, @Nullable Object> expiring(RestoreSurvey counts) {
         return Json.map(
                 "byRetention",
                 counts.getBeyondRetention(),

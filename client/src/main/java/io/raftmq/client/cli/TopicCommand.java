@@ -107,7 +107,7 @@ final class TopicCommand {
                 root.warn("offsets, sizes and groups need an administrator, and brokers that report them");
             }
             Shown described = InheritedPolicy.describe(client.admin(), topic);
-root.print(usage == null ? described : usage.addedTo(described));
+            root.print(usage == null ? described : usage.addedTo(described));
         }
         return ExitCodes.OK;
     }

@@ -5,7 +5,6 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
-import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;

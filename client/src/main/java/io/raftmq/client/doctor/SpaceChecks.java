@@ -82,7 +82,8 @@ public final class SpaceChecks {
                     report.getDiskFull() ? CRITICAL : WARNING,
                     "disk-space",
                     report.getNodeId(),
-                    "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes" + outlook(report) + settings(disk),
+                    "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes" + outlook(report)
+                            + settings(disk),
                     "Add space, or shorten retention with raftmq topic alter. Once a majority of a partition's replicas is above disk.trim.percent, messages are deleted early or sends are refused."
                             + " Unlike in df, space that the file system reserves counts as used." + see(PAGE));
         }
@@ -99,11 +100,14 @@ public final class SpaceChecks {
     }
 
     /** A node of 0.2.0 does not report them. */
-private static String settings(DiskState disk) {
-return disk.getTrimPercent() == 0 ? "" : " (disk.trim.percent=" + disk.getTrimPercent() + ", disk.refuse.percent=" + disk.getRefusePercent() + ", disk.full.policy=" + (disk.getDeletesUnconsumed() ? "delete" : "refuse") + ")";
-}
+    private static String settings(DiskState disk) {
+        return disk.getTrimPercent() == 0
+                ? ""
+                : " (disk.trim.percent=" + disk.getTrimPercent() + ", disk.refuse.percent=" + disk.getRefusePercent()
+                        + ", disk.full.policy=" + (disk.getDeletesUnconsumed() ? "delete" : "refuse") + ")";
+    }
 
-private static String outlook(NodeReport report) {
+    private static String outlook(NodeReport report) {
         if (report.getDiskFull()) {
             return ", and refuses sends that need it for a quorum";
         } else if (report.getDisk().getShortOfSpace()) {

@@ -22,7 +22,10 @@ public record AccessKeys(String id, String secret, String token, Instant expiry)
         try {
             json = new ObjectMapper().readTree(text);
         } catch (JsonProcessingException e) {
-throw new IOException("the response is not JSON" + (e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr()));
+            throw new IOException("the response is not JSON"
+                    + (e.getLocation() == null
+                            ? ""
+                            : " at line " + e.getLocation().getLineNr()));
         }
         JsonNode fields = json.has("Credentials") ? json.get("Credentials") : json;
         return fromFields(name -> fields.path(name).asText("").strip());
@@ -41,7 +44,10 @@ throw new IOException("the response is not JSON" + (e.getLocation() == null ? ""
                     id,
                     secret,
                     first(field, "SessionToken", "Token", "SecurityToken"),
-                    expiry.isEmpty() ? Instant.MAX : Instant.parse(expiry.replaceFirst(" ", "T").replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2")));
+                    expiry.isEmpty()
+                            ? Instant.MAX
+                            : Instant.parse(
+                                    expiry.replaceFirst(" ", "T").replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2")));
         } catch (DateTimeParseException e) {
             throw new IOException("the response's Expiration is not a time like 2030-01-31T12:00:00Z", e);
         }

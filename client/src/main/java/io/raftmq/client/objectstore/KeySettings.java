@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -39,10 +38,10 @@ public record KeySettings(
         KeySource keys = switch (name) {
             case "env" ->
                 () -> KeysFile.of(Stream.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
-                        .map(variable -> environment.getOrDefault(variable, "").strip()).toList());
+                        .map(variable -> environment.getOrDefault(variable, "").strip())
+                        .toList());
             case "file" ->
-                () -> KeysFile.parse(TextFiles.decode(TextFiles.bytes(Objects.requireNonNull(file), 16 << 10))
-                        );
+                () -> KeysFile.parse(TextFiles.decode(TextFiles.bytes(Objects.requireNonNull(file), 16 << 10)));
             case "web-identity" -> roles.webIdentity(region);
             case "container" -> roles.container();
             case "instance" -> roles.instance();
@@ -57,7 +56,6 @@ public record KeySettings(
         }
         return cached;
     }
-
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {

@@ -7,13 +7,17 @@ import io.raftmq.client.RaftMqException;
 import org.junit.jupiter.api.Test;
 
 class ConfigCallsTest {
-@Test
-void onlyASettingThatIsNewerThanTheNodeGetsTheUpgradeHint() {
-assertThat(refusal("disk.full.policy")).hasMessageContainingAll("node 2", "upgrade all nodes");
-assertThat(refusal("disk.ful.policy")).hasMessageNotContaining("upgrade");
-}
+    @Test
+    void onlyASettingThatIsNewerThanTheNodeGetsTheUpgradeHint() {
+        assertThat(refusal("disk.full.policy")).hasMessageContainingAll("node 2", "upgrade all nodes");
+        assertThat(refusal("disk.ful.policy")).hasMessageNotContaining("upgrade");
+    }
 
-private static RaftMqException refusal(String key) {
-return ConfigCalls.withUpgradeHint(new RaftMqException(FailureCode.INVALID_ARGUMENT, false, false, "node 2: " + key + ": unknown setting. Nothing was changed"));
-}
+    private static RaftMqException refusal(String key) {
+        return ConfigCalls.withUpgradeHint(new RaftMqException(
+                FailureCode.INVALID_ARGUMENT,
+                false,
+                false,
+                "node 2: " + key + ": unknown setting. Nothing was changed"));
+    }
 }

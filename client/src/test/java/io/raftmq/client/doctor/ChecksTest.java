@@ -74,8 +74,9 @@ class ChecksTest {
                 .containsExactly("WARNING disk-space");
         assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem())
                 .endsWith("in about 10m");
-with(r -> r.getDiskBuilder().setFilling(true).setTrimPercent(70).setRefusePercent(90));
-assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem()).contains("disk.trim.percent=70", "disk.refuse.percent=90", "disk.full.policy=refuse");
+        with(r -> r.getDiskBuilder().setFilling(true).setTrimPercent(70).setRefusePercent(90));
+        assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem())
+                .contains("disk.trim.percent=70", "disk.refuse.percent=90", "disk.full.policy=refuse");
         assertThat(with(r -> r.getDiskBuilder().setPausedReplicas(1))).containsExactly("WARNING replicas-waiting");
         assertThat(with(r -> r.getDiskBuilder()
                         .addEarlyDeletionsBuilder()

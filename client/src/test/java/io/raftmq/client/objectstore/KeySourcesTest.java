@@ -118,19 +118,30 @@ class KeySourcesTest {
     }
 
     @Test
-void keysAreReadAsPeopleAndProvidersWriteThem() throws IOException {
-for (String text : List.of("# backups\nid\n#s=\n", "\nid\n\n#s=", "[default]\naws_secret_access_key = #s=\naws_access_key_id = id\nregion = r",
-"export AWS_ACCESS_KEY_ID=id\nexport AWS_SECRET_ACCESS_KEY='#s='", "Access key ID,Secret access key\nid,#s=", "User;AccessKey ID;AccessKey Secret\nu;\"id\";#s=\n;;")) {
-Path file = Files.writeString(dir.resolve("keys"), text);
-assertThat(new KeySettings(null, file, null, null).open(Map.of(), "r", LONG).read()).as(text).isEqualTo(new AccessKeys("id", "#s=", "", Instant.MAX));
-}
-assertThatThrownBy(() -> KeysFile.parse("aws_access_key_id=a\naws_access_key_id=b")).hasMessageContaining("several");
-for (String time : List.of(" 00:00:00+00:00", "T08:00:00+0800")) {
-assertThat(AccessKeys.fromJson(JSON.replace("T00:00:00Z", time).replace("hidden", " hidden "))).isEqualTo(KEYS);
-}
-}
+    void keysAreReadAsPeopleAndProvidersWriteThem() throws IOException {
+        for (String text : List.of(
+                "# backups\nid\n#s=\n",
+                "\nid\n\n#s=",
+                "[default]\naws_secret_access_key = #s=\naws_access_key_id = id\nregion = r",
+                "export AWS_ACCESS_KEY_ID=id\nexport AWS_SECRET_ACCESS_KEY='#s='",
+                "Access key ID,Secret access key\nid,#s=",
+                "User;AccessKey ID;AccessKey Secret\nu;\"id\";#s=\n;;")) {
+            Path file = Files.writeString(dir.resolve("keys"), text);
+            assertThat(new KeySettings(null, file, null, null)
+                            .open(Map.of(), "r", LONG)
+                            .read())
+                    .as(text)
+                    .isEqualTo(new AccessKeys("id", "#s=", "", Instant.MAX));
+        }
+        assertThatThrownBy(() -> KeysFile.parse("aws_access_key_id=a\naws_access_key_id=b"))
+                .hasMessageContaining("several");
+        for (String time : List.of(" 00:00:00+00:00", "T08:00:00+0800")) {
+            assertThat(AccessKeys.fromJson(JSON.replace("T00:00:00Z", time).replace("hidden", " hidden ")))
+                    .isEqualTo(KEYS);
+        }
+    }
 
-@Test
+    @Test
     void keysAreRefreshedEarlyAndKeptWhileTheyAreValid() throws IOException {
         Queue<Long> expiries = new ArrayDeque<>(List.of(100L, 200L));
         AtomicLong now = new AtomicLong();

@@ -45,11 +45,14 @@ final class CopyRoom {
         return new MetaException(
                 ErrorCode.INVALID_PLACEMENT,
                 what + ": " + shortfall(partition, node) + "; add disk space or a node, or shorten retention");
-}
+    }
 
-String shortfall(Partition partition, Node node) {
-return DiskRoom.shortfall(node.id(), isCounted(partition, node) ? missing(partition, node.id()) : needed(partition, node), reports.space(node.id()).roomBytes());
-}
+    String shortfall(Partition partition, Node node) {
+        return DiskRoom.shortfall(
+                node.id(),
+                isCounted(partition, node) ? missing(partition, node.id()) : needed(partition, node),
+                reports.space(node.id()).roomBytes());
+    }
 
     private static boolean isCounted(Partition partition, Node node) {
         return partition.replicas().contains(node.replica())

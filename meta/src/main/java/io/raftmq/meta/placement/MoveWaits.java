@@ -11,40 +11,61 @@ import java.util.stream.Stream;
 
 /** Tells which moves wait for disk space or for a node. */
 public final class MoveWaits {
-private static final int MAX_NAMED = 10;
+    private static final int MAX_NAMED = 10;
 
-private final MetadataImage image;
-private final NodeReports reports;
-private final CopyRoom room;
+    private final MetadataImage image;
+    private final NodeReports reports;
+    private final CopyRoom room;
 
-public MoveWaits(MetadataImage image, NodeReports reports) {this.image = image; this.reports = reports; room = new CopyRoom(image, reports);}
+    public MoveWaits(MetadataImage image, NodeReports reports) {
+        this.image = image;
+        this.reports = reports;
+        room = new CopyRoom(image, reports);
+    }
 
-public List<String> reasons() {
-return image.partitions().values().stream().flatMap(partition -> reason(partition).map(why -> name(partition) + " waits: " + why).stream()).limit(MAX_NAMED).toList();
-}
+    public List<String> reasons() {
+        return image.partitions().values().stream()
+                .flatMap(partition -> reason(partition).map(why -> name(partition) + " waits: " + why).stream())
+                .limit(MAX_NAMED)
+                .toList();
+    }
 
-private Optional<String> reason(Partition partition) {
-QueuedMove queued = image.queuedMoves().get(partition.id());
-if (partition.moving()) {
-return obstacles(partition, partition.targets().stream().map(Replica::node)).findFirst();
-} else if (queued == null) {return Optional.empty();
-} else if (!queued.isResize()) {return obstacles(partition, queued.to().stream()).findFirst();}
-List<Integer> others = image.nodes().values().stream().filter(node -> node.takesReplicas() && !partition.touches(node.id())).map(Node::id).toList();
-List<String> obstacles = obstacles(partition, others.stream()).toList();
-int lacking = image.topic(partition.id().topicUid()).orElseThrow().config().replicationFactor() - partition.replicas().size();
-return others.size() - obstacles.size() < lacking ? obstacles.stream().findFirst() : Optional.empty();
-}
+    private Optional<String> reason(Partition partition) {
+        QueuedMove queued = image.queuedMoves().get(partition.id());
+        if (partition.moving()) {
+            return obstacles(partition, partition.targets().stream().map(Replica::node))
+                    .findFirst();
+        } else if (queued == null) {
+            return Optional.empty();
+        } else if (!queued.isResize()) {
+            return obstacles(partition, queued.to().stream()).findFirst();
+        }
+        List<Integer> others = image.nodes().values().stream()
+                .filter(node -> node.takesReplicas() && !partition.touches(node.id()))
+                .map(Node::id)
+                .toList();
+        List<String> obstacles = obstacles(partition, others.stream()).toList();
+        int lacking =
+                image.topic(partition.id().topicUid()).orElseThrow().config().replicationFactor()
+                        - partition.replicas().size();
+        return others.size() - obstacles.size() < lacking ? obstacles.stream().findFirst() : Optional.empty();
+    }
 
-private Stream<String> obstacles(Partition partition, Stream<Integer> nodes) {
-return nodes.flatMap(id -> image.node(id).stream()).filter(node -> !node.alive() || lacksRoom(partition, node))
-.map(node -> node.alive() ? room.shortfall(partition, node) : "node " + node.id() + " is down");
-}
+    private Stream<String> obstacles(Partition partition, Stream<Integer> nodes) {
+        return nodes.flatMap(id -> image.node(id).stream())
+                .filter(node -> !node.alive() || lacksRoom(partition, node))
+                .map(node -> node.alive() ? room.shortfall(partition, node) : "node " + node.id() + " is down");
+    }
 
-private boolean lacksRoom(Partition partition, Node node) {
-return !partition.replicas().contains(node.replica()) && (partition.moving() ? reports.space(node.id()).roomBytes() <= room.missing(partition, node.id()) : !room.fits(partition, node));
-}
+    private boolean lacksRoom(Partition partition, Node node) {
+        return !partition.replicas().contains(node.replica())
+                && (partition.moving()
+                        ? reports.space(node.id()).roomBytes() <= room.missing(partition, node.id())
+                        : !room.fits(partition, node));
+    }
 
-private String name(Partition partition) {
-return "partition " + partition.id().partition() + " of topic " + image.topic(partition.id().topicUid()).orElseThrow().name();
-}
+    private String name(Partition partition) {
+        return "partition " + partition.id().partition() + " of topic "
+                + image.topic(partition.id().topicUid()).orElseThrow().name();
+    }
 }

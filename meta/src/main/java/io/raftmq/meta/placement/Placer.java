@@ -30,13 +30,17 @@ public final class Placer {
     private final Map<Integer, Integer> preferred = new HashMap<>();
 
     /** Begins with the load that the image shows, moves in progress counted as done. */
-    public Placer(MetadataImage image, NodeReports reports) { this(image, reports, List.of());}
+    public Placer(MetadataImage image, NodeReports reports) {
+        this(image, reports, List.of());
+    }
 
-/** The same, without the nodes of these ids. */
-public Placer(MetadataImage image, NodeReports reports, List<Integer> avoided) {
+    /** The same, without the nodes of these ids. */
+    public Placer(MetadataImage image, NodeReports reports, List<Integer> avoided) {
         this.reports = reports;
         capacity = new ReplicaCapacity(image, reports);
-        nodes = image.nodes().values().stream().filter(node -> node.takesReplicas() && !avoided.contains(node.id())).toList();
+        nodes = image.nodes().values().stream()
+                .filter(node -> node.takesReplicas() && !avoided.contains(node.id()))
+                .toList();
         image.partitions().values().forEach(partition -> count(partition.goal()));
     }
 

@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.meta.model.MetadataImage;
@@ -25,6 +23,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +37,8 @@ public final class MetadataSalvage {
     private final Replay replay;
     private final Set<Long> deleted = new HashSet<>();
     private final Set<String> deletedGroups = new HashSet<>();
-private long firstUncertainUid = Long.MAX_VALUE;
-private long certainFloor = Long.MAX_VALUE;
+    private long firstUncertainUid = Long.MAX_VALUE;
+    private long certainFloor = Long.MAX_VALUE;
 
     public MetadataSalvage(MetadataImage image) {
         draft = new ImageDraft(image);
@@ -48,7 +48,8 @@ private long certainFloor = Long.MAX_VALUE;
     /** Applies an entry, which may be a {@link Tombstone}. */
     public void apply(ByteBuffer payload, long index) {
         if (Tombstone.is(payload)) {
-            firstUncertainUid = firstUncertainUid(); certainFloor = certainFloor();
+            firstUncertainUid = firstUncertainUid();
+            certainFloor = certainFloor();
             return;
         }
         MetaEntry entry = EntryCodec.decode(payload, index, FeatureLevel.SUPPORTED);
@@ -60,8 +61,10 @@ private long certainFloor = Long.MAX_VALUE;
             if (record.hasTopicDeleted()) {
                 deleted.add(record.getTopicDeleted().getUid());
             }
-            if (record.hasGroupDeleted()) {deletedGroups.add(record.getGroupDeleted().getName());}
-if (record.hasTopicCreated()) { // the deletion that freed its name may be lost
+            if (record.hasGroupDeleted()) {
+                deletedGroups.add(record.getGroupDeleted().getName());
+            }
+            if (record.hasTopicCreated()) { // the deletion that freed its name may be lost
                 image().topic(record.getTopicCreated().getTopic().getName()).ifPresent(draft::removeTopic);
             }
             try {
@@ -77,16 +80,18 @@ if (record.hasTopicCreated()) { // the deletion that freed its name may be lost
     }
 
     /** A consumer group with no higher version that the image lacks was deleted. */
-public long certainFloor() {return Math.min(certainFloor, draft.cluster().subscriptionFloor());}
+    public long certainFloor() {
+        return Math.min(certainFloor, draft.cluster().subscriptionFloor());
+    }
 
-/** The consumer groups that exist, or were deleted after a loss. */
-public SortedSet<String> knownGroups() {
-SortedSet<String> known = new TreeSet<>(deletedGroups);
-known.addAll(image().groups().keySet());
-return known;
-}
+    /** The consumer groups that exist, or were deleted after a loss. */
+    public SortedSet<String> knownGroups() {
+        SortedSet<String> known = new TreeSet<>(deletedGroups);
+        known.addAll(image().groups().keySet());
+        return known;
+    }
 
-private boolean hasLoss() {
+    private boolean hasLoss() {
         return firstUncertainUid != Long.MAX_VALUE;
     }
 

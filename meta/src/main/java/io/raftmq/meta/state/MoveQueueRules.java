@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.placement.MoveWaits;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceResponse;
@@ -14,6 +13,7 @@ import io.raftmq.meta.model.QueuedMove;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.placement.MoveQueue;
+import io.raftmq.meta.placement.MoveWaits;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Placer;
 import io.raftmq.meta.placement.Rebalancer;
@@ -43,7 +43,8 @@ final class MoveQueueRules {
                 .toList();
         long begun = moving.stream().filter(image.queuedMoves()::containsKey).count();
         PlanRebalanceResponse.Builder answer = PlanRebalanceResponse.newBuilder()
-                .setMoving(moving.size()).addAllWaiting(new MoveWaits(image, reports).reasons())
+                .setMoving(moving.size())
+                .addAllWaiting(new MoveWaits(image, reports).reasons())
                 .setQueued(image.queuedMoves().size() - (int) begun);
         if (!request.getProgressOnly()) {
             new Rebalancer(image, reports).plan(MAX_MOVES, answer);

@@ -75,13 +75,16 @@ class DiskSpaceRulesTest {
 
         beat(2, 50, 0);
         assertThat(refusal(ApiKey.REBALANCE, start)).contains("needs 100 B");
-assertThat(waiting()).singleElement().asString().contains("of topic t", "node 2 needs 100 B and has room for 50 B");
+        assertThat(waiting())
+                .singleElement()
+                .asString()
+                .contains("of topic t", "node 2 needs 100 B and has room for 50 B");
         assertThat(moving()).isEmpty();
         beat(2, 150, 0);
         assertThat(moving()).hasSize(1);
-assertThat(waiting()).isEmpty();
-beat(2, 0, 0);
-assertThat(waiting()).singleElement().asString().contains("has room for 0 B");
+        assertThat(waiting()).isEmpty();
+        beat(2, 0, 0);
+        assertThat(waiting()).singleElement().asString().contains("has room for 0 B");
     }
 
     @Test
@@ -228,7 +231,10 @@ assertThat(waiting()).singleElement().asString().contains("has room for 0 B");
                 .getMessage());
     }
 
-private List<String> waiting() {
-return ((PlanRebalanceResponse) world.ask(ApiKey.PLAN_REBALANCE, PlanRebalanceRequest.newBuilder().setProgressOnly(true).build())).getWaitingList();
-}
+    private List<String> waiting() {
+        return ((PlanRebalanceResponse) world.ask(
+                        ApiKey.PLAN_REBALANCE,
+                        PlanRebalanceRequest.newBuilder().setProgressOnly(true).build()))
+                .getWaitingList();
+    }
 }

@@ -159,9 +159,11 @@ public final class GroupView implements GroupLog {
     }
 
     /** See {@link RecordReader#length}. */
-public int length(long entry) {return reader.length(index, entry);}
+    public int length(long entry) {
+        return reader.length(index, entry);
+    }
 
-@Override
+    @Override
     public LogSlice slice(long entry) {
         return reader.slice(index, entry);
     }

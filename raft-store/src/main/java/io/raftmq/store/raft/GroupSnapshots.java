@@ -37,7 +37,7 @@ final class GroupSnapshots implements SnapshotStorage {
     private final GroupLog log;
     private final ConfigurationHistory configurations;
     private final Path fetchInto;
-private final SnapshotRoom room;
+    private final SnapshotRoom room;
     private final Executor pool;
     private final StepExecutor whereabouts;
     private volatile SnapshotMark mark;
@@ -74,7 +74,9 @@ private final SnapshotRoom room;
             GroupLog log,
             ConfigurationHistory configurations,
             SnapshotMark mark,
-            Path fetchInto, SnapshotRoom room, Executor pool,
+            Path fetchInto,
+            SnapshotRoom room,
+            Executor pool,
             StepExecutor whereabouts) {
         this.group = group;
         this.address = address;
@@ -83,7 +85,8 @@ private final SnapshotRoom room;
         this.log = log;
         this.configurations = configurations;
         this.mark = mark;
-        this.fetchInto = fetchInto;this.room = room;
+        this.fetchInto = fetchInto;
+        this.room = room;
         this.pool = pool;
         this.whereabouts = whereabouts;
     }

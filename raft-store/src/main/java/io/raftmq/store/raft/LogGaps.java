@@ -140,11 +140,17 @@ public final class LogGaps {
     /** Durably stores what {@link #copiesFor} returned on another node. */
     public void fill(GroupId id, List<LogRecord> records) {
         LogRecord first = records.get(0);
-if (first.index() == commitLog.group(id).lastIndex() + 1 && first.index() > state.group(id).appliedIndex() && StartCheck.damage(id, commitLog).isEmpty()) {
-// As if their leader had sent them, so that the replica can still start without a recovery.
-if (commitLog.votes().read(id).term() < first.term()) {commitLog.votes().write(id, first.term(), "");}
-commitLog.group(id).appendEssential(records, true);
-} else {salvage.put(id, records);}
+        if (first.index() == commitLog.group(id).lastIndex() + 1
+                && first.index() > state.group(id).appliedIndex()
+                && StartCheck.damage(id, commitLog).isEmpty()) {
+            // As if their leader had sent them, so that the replica can still start without a recovery.
+            if (commitLog.votes().read(id).term() < first.term()) {
+                commitLog.votes().write(id, first.term(), "");
+            }
+            commitLog.group(id).appendEssential(records, true);
+        } else {
+            salvage.put(id, records);
+        }
         for (LogRecord record : records) {
             indexes(corrupt, id).remove(record.index());
             indexes(tombstones, id).remove(record.index());

@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.Tombstone;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -21,6 +20,7 @@ import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.Proposal;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.check.CheckedReplica;
 import io.raftmq.store.commitlog.GroupView;
 import io.raftmq.store.state.RocksGroupState;
@@ -50,7 +50,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final LostEntries lost;
     private final GroupLogStorage storage;
     private final GroupSnapshots snapshots;
-private final SnapshotRoom snapshotRoom;
+    private final SnapshotRoom snapshotRoom;
     private final ConfigurationHistory history;
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
@@ -109,15 +109,17 @@ private final SnapshotRoom snapshotRoom;
                 new Membership(options.initialVoters(), Set.of()),
                 changed -> delivery.post(() -> listener.onMembership(changed)));
         PeerAddress self = host.options().self();
-        this.snapshotRoom = new SnapshotRoom(options.id(), gate, log::bytes, host.options().directory().toFile());
-this.snapshots = new GroupSnapshots(
+        this.snapshotRoom = new SnapshotRoom(
+                options.id(), gate, log::bytes, host.options().directory().toFile());
+        this.snapshots = new GroupSnapshots(
                 options.id(),
                 self.host() + ":" + self.port(),
                 host.state(),
                 log,
                 history,
                 mark,
-                host.options().directory().resolve("incoming").resolve(options.id() + ".state"), snapshotRoom,
+                host.options().directory().resolve("incoming").resolve(options.id() + ".state"),
+                snapshotRoom,
                 host.pool(),
                 whereabouts);
         this.reads = new RepairingReads(host, this, log, this::latestMembership, this::transferToHolder);
@@ -277,9 +279,11 @@ this.snapshots = new GroupSnapshots(
     }
 
     @Override
-public boolean looksLost(long index) {return log.length(index) == Tombstone.BYTES;}
+    public boolean looksLost(long index) {
+        return log.length(index) == Tombstone.BYTES;
+    }
 
-LostEntries lostEntries() {
+    LostEntries lostEntries() {
         return lost;
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import java.nio.file.Files;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
@@ -15,6 +14,7 @@ import io.raftmq.store.state.StateException;
 import io.raftmq.store.state.StateFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -31,7 +31,7 @@ final class SnapshotFetch extends SnapshotCopier {
 
     private final GroupId group;
     private final RemoteFileCopier remote = new RemoteFileCopier();
-private final SnapshotRoom room;
+    private final SnapshotRoom room;
     private final Path file;
     private final Executor pool;
     private final StepExecutor whereabouts;
@@ -53,30 +53,31 @@ private final SnapshotRoom room;
             String uri,
             SnapshotCopierOptions options,
             GroupId group,
-            Path file, SnapshotRoom room,
+            Path file,
+            SnapshotRoom room,
             Executor pool,
             StepExecutor whereabouts) {
         SnapshotFetch fetch = new SnapshotFetch(group, file, room, pool, whereabouts);
-return fetch.remote.init(uri, fetch::beforeRead, options) ? fetch : null;
-}
+        return fetch.remote.init(uri, fetch::beforeRead, options) ? fetch : null;
+    }
 
-/** JRaft's throttle, which it calls under the session's lock. */
-private long beforeRead(long bytes) {
-if (!cancelled && !fits(false)) {
-cancelled = true;
-pool.execute(this::cancel);
-}
-return bytes;
-}
+    /** JRaft's throttle, which it calls under the session's lock. */
+    private long beforeRead(long bytes) {
+        if (!cancelled && !fits(false)) {
+            cancelled = true;
+            pool.execute(this::cancel);
+        }
+        return bytes;
+    }
 
-private boolean fits(boolean complete) {
-long downloaded = file.toFile().length();
-boolean fits = room.admits(downloaded, complete);
-if (!fits) {
-LOG.warn("{}: a snapshot of at least {} bytes does not fit, and waits for disk space", group, downloaded);
-}
-return fits;
-}
+    private boolean fits(boolean complete) {
+        long downloaded = file.toFile().length();
+        boolean fits = room.admits(downloaded, complete);
+        if (!fits) {
+            LOG.warn("{}: a snapshot of at least {} bytes does not fit, and waits for disk space", group, downloaded);
+        }
+        return fits;
+    }
 
     @Override
     public void start() {
@@ -119,7 +120,7 @@ return fits;
     private void fetch() {
         try {
             SnapshotMeta mark = room.begin() ? mark() : null;
-if (mark != null && fetchState() && fits(true)) {
+            if (mark != null && fetchState() && fits(true)) {
                 StateFile state = StateFile.verified(file, group);
                 if (state.appliedIndex() < mark.getLastIncludedIndex()) {
                     throw new StateException("the fetched state ends at " + state.appliedIndex()
@@ -127,8 +128,8 @@ if (mark != null && fetchState() && fits(true)) {
                 }
                 fetched = new FetchedSnapshot(mark, state, file);
             } else if (isOk()) {
-setError(RaftError.EINTERNAL, "this node has no room for the snapshot");
-}
+                setError(RaftError.EINTERNAL, "this node has no room for the snapshot");
+            }
         } catch (StateException | IOException | UncheckedIOException e) {
             LOG.warn("{}: fetching a snapshot failed and will be retried", group, e);
             setError(RaftError.EINTERNAL, "fetching the snapshot failed: %s", e.getMessage());
@@ -137,7 +138,7 @@ setError(RaftError.EINTERNAL, "this node has no room for the snapshot");
             setError(RaftError.EINTR, "interrupted");
         } finally {
             if (fetched == null) {
-discard();
+                discard();
                 whereabouts.fetched();
             }
             over.countDown();
@@ -145,10 +146,14 @@ discard();
     }
 
     private void discard() {
-try {Files.deleteIfExists(file);} catch (IOException e) {LOG.warn("{}: a partial snapshot could not be deleted", group, e);}
-}
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("{}: a partial snapshot could not be deleted", group, e);
+        }
+    }
 
-private @Nullable SnapshotMeta mark() throws InterruptedException, InvalidProtocolBufferException {
+    private @Nullable SnapshotMeta mark() throws InterruptedException, InvalidProtocolBufferException {
         ByteBufferCollector bytes = ByteBufferCollector.allocate();
         if (!finished(remote.startCopy2IoBuffer(OfferedSnapshot.MARK, bytes, null))) {
             return null;

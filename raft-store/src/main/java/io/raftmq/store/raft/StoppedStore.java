@@ -263,12 +263,18 @@ public final class StoppedStore implements AutoCloseable {
     }
 
     /** Whether release 0.2.0 set the replica aside. {@link #replica} ignores that mark. */
-public boolean isRevivable(GroupId id) {return SetAsideMark.isRevivable(state, id);}
+    public boolean isRevivable(GroupId id) {
+        return SetAsideMark.isRevivable(state, id);
+    }
 
-/** Lets such a replica start again. */
-public void revive(GroupId id) {if (isRevivable(id)) {SetAsideMark.remove(state, id);}}
+    /** Lets such a replica start again. */
+    public void revive(GroupId id) {
+        if (isRevivable(id)) {
+            SetAsideMark.remove(state, id);
+        }
+    }
 
-/** The replica is never started or erased from now on. */
+    /** The replica is never started or erased from now on. */
     public void setAside(GroupId id) {
         SetAsideMark.write(state, id);
     }

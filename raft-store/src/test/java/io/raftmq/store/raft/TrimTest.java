@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +99,7 @@ class TrimTest {
 
     @Test
     void aFollowerThatWasAwayForATrimIsCaughtUpBySnapshotOnceItHasRoom() throws IOException {
-trimEverywhere(last); // so that the snapshot frees next to nothing
+        trimEverywhere(last); // so that the snapshot frees next to nothing
         StoreNode away = cluster.follower(GROUP);
         away.close();
         long meanwhile = cluster.propose(GROUP, 500, "meanwhile ");
@@ -111,12 +111,14 @@ trimEverywhere(last); // so that the snapshot frees next to nothing
             }
         }
         AtomicBoolean full = new AtomicBoolean(true);
-AtomicInteger refusals = new AtomicInteger();
-away.open().store().appendGate((group, bytes, committed) -> bytes == 0 || !full.get() || refusals.incrementAndGet() < 0);
-away.start(GROUP, cluster.addresses());
-Await.until("the refusals", () -> refusals.get() > 1);
-assertThat(away.applier(GROUP).replacements).hasValue(0);
-full.set(false);
+        AtomicInteger refusals = new AtomicInteger();
+        away.open()
+                .store()
+                .appendGate((group, bytes, committed) -> bytes == 0 || !full.get() || refusals.incrementAndGet() < 0);
+        away.start(GROUP, cluster.addresses());
+        Await.until("the refusals", () -> refusals.get() > 1);
+        assertThat(away.applier(GROUP).replacements).hasValue(0);
+        full.set(false);
         long next = cluster.propose(GROUP, 10, "later ");
         cluster.awaitApplied(GROUP, next);
         Await.until("the snapshot", () -> away.applier(GROUP).replacements.get() >= 1);

@@ -153,7 +153,8 @@ final class KeyedDecider {
         for (int slot = 0; slot < header.count(); slot++) {
             keys.add(KeyedMessages.keyOf(traits.get(slot)));
         }
-        return Sieve.sift(keys, view.keyed.table()::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
+        return Sieve.sift(
+                keys, view.keyed.table()::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
     }
 
     private static List<Slot> slots(List<Sifted> sifted) {

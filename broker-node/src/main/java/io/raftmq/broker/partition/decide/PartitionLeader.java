@@ -1,9 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
-import java.util.function.Predicate;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.held.BodyId;
@@ -51,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -202,12 +202,18 @@ public final class PartitionLeader {
     public Decision<Produced> decideSend(
             CheckedBatch batch, @Nullable TransactionTerms terms, long dedupeWindowMs, String owner, long nowMs) {
         return decideSend(batch, terms, dedupeWindowMs, owner, message -> false, nowMs);
-}
+    }
 
-/** The same, where a message that is {@code lost} does not hold its dedupe key. */
-public Decision<Produced> decideSend(CheckedBatch batch, @Nullable TransactionTerms terms, long dedupeWindowMs, String owner, Predicate<KeyedMessage> lost, long nowMs) {
-return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost), nowMs);
-}
+    /** The same, where a message that is {@code lost} does not hold its dedupe key. */
+    public Decision<Produced> decideSend(
+            CheckedBatch batch,
+            @Nullable TransactionTerms terms,
+            long dedupeWindowMs,
+            String owner,
+            Predicate<KeyedMessage> lost,
+            long nowMs) {
+        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost), nowMs);
+    }
 
     /** As the other, with the window of topics that set none. */
     public Decision<Produced> decideHalf(CheckedBatch batch, TransactionTerms terms, long nowMs) {

@@ -1,13 +1,13 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
-import java.util.function.Predicate;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param owner recorded with timed and half messages; empty for none
  * @param lost whether a stored message was given up, which frees its dedupe key
  */
-record SendTerms(@Nullable TransactionTerms transaction, long dedupeWindowMs, String owner, Predicate<KeyedMessage> lost) {
+record SendTerms(
+        @Nullable TransactionTerms transaction, long dedupeWindowMs, String owner, Predicate<KeyedMessage> lost) {
     /** The records that precede a held batch in its entry. */
     List<PartitionRecord> beforeHeld(long firstId, int count) {
         List<PartitionRecord> records = new ArrayList<>(2);

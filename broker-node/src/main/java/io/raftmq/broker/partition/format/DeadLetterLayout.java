@@ -32,9 +32,11 @@ public final class DeadLetterLayout {
         return key[0] == LETTER;
     }
 
-    public static DeadLetter letter(byte[] key, byte[] value) {return DeadLetterCodec.letter(StateKeys.firstOf(key), value);}
+    public static DeadLetter letter(byte[] key, byte[] value) {
+        return DeadLetterCodec.letter(StateKeys.firstOf(key), value);
+    }
 
-public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
+    public static void put(StateWriter out, ConsumerGroup group, DeadLetter letter) {
         out.put(key(LETTER, group.number(), letter.number()), DeadLetterCodec.value(letter));
         out.put(byOffset(group.number(), letter.offset(), letter.number()), new byte[0]);
     }

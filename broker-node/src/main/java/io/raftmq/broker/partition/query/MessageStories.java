@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.query;
 
-import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.format.StoryLayout;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -8,6 +7,7 @@ import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
@@ -80,16 +80,20 @@ public final class MessageStories {
     }
 
     /** What holds the message that took a dedupe key; null if nothing does, or that is no longer known. */
-public @Nullable QueueEntry entryOf(KeyedMessage message) {
-long id = message.heldId();
-if (id == 0) {return entry(message.offset());}
-Decided decided = decided(id);
-TimerEnd fired = timerEnd(id);
-if (decided != null && decided.offset() >= 0) {return entry(decided.offset());}
-return fired != null && fired.offset() >= 0 ? entry(fired.offset() + id - fired.firstId()) : heldEntry(id);
-}
+    public @Nullable QueueEntry entryOf(KeyedMessage message) {
+        long id = message.heldId();
+        if (id == 0) {
+            return entry(message.offset());
+        }
+        Decided decided = decided(id);
+        TimerEnd fired = timerEnd(id);
+        if (decided != null && decided.offset() >= 0) {
+            return entry(decided.offset());
+        }
+        return fired != null && fired.offset() >= 0 ? entry(fired.offset() + id - fired.firstId()) : heldEntry(id);
+    }
 
-/** The held message of that id, or null if it is not held (any more). */
+    /** The held message of that id, or null if it is not held (any more). */
     public @Nullable HeldRun held(long heldId) {
         return applied.held.find(heldId);
     }

@@ -1,17 +1,14 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.RestoreRecord;
-import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.function.BiPredicate;
 import io.raftmq.broker.partition.format.DedupeRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
+import io.raftmq.broker.partition.format.RestoreRecord;
+import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -30,11 +27,14 @@ import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,17 +44,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplayAfterGap {
     /**
- * Stands in for the pull groups that may have begun in a lost entry, whose names nothing else records. It has no offset, and is
- * forgotten like any idle pull group.
- */
-public static final String LOST_GROUPS = "raftmq-lost-offsets";
+     * Stands in for the pull groups that may have begun in a lost entry, whose names nothing else records. It has no offset, and is
+     * forgotten like any idle pull group.
+     */
+    public static final String LOST_GROUPS = "raftmq-lost-offsets";
 
-private static final int UNKNOWN_GROUP = 0;
+    private static final int UNKNOWN_GROUP = 0;
 
     private final PartitionState state;
 
-/** Whether the cursor for the priority of the message at an offset has passed it. */
-private final BiPredicate<ConsumerGroup, Long> reached;
+    /** Whether the cursor for the priority of the message at an offset has passed it. */
+    private final BiPredicate<ConsumerGroup, Long> reached;
 
     /** Offsets below this mean the same as before the loss. */
     private final long certainEnd;
@@ -69,18 +69,23 @@ private final BiPredicate<ConsumerGroup, Long> reached;
     private final Map<KeyHash, Long> keys;
 
     /** By group number: its dead letters below this are from before the loss, and are the ones that the records mean. */
-private final Map<Integer, Long> certainLetters = new HashMap<>();
+    private final Map<Integer, Long> certainLetters = new HashMap<>();
 
-private final Set<List<Long>> resent = new HashSet<>();
+    private final Set<List<Long>> resent = new HashSet<>();
 
-private final List<OffsetRange> lostOffsets = new ArrayList<>();
+    private final List<OffsetRange> lostOffsets = new ArrayList<>();
     private int justOpened = UNKNOWN_GROUP;
 
-    public ReplayAfterGap(PartitionState state, Map<KeyHash, Long> keys, BiPredicate<ConsumerGroup, Long> reached) {this.reached = reached; this.keys = keys;
+    public ReplayAfterGap(PartitionState state, Map<KeyHash, Long> keys, BiPredicate<ConsumerGroup, Long> reached) {
+        this.reached = reached;
+        this.keys = keys;
         this.state = state;
         certainEnd = state.head.endOffset();
         state.groups.held().forEach(group -> groups.put(group.number(), group.number()));
-state.groups.held().forEach(group -> certainLetters.put(group.number(), group.deadLetters().next()));
+        state.groups
+                .held()
+                .forEach(group ->
+                        certainLetters.put(group.number(), group.deadLetters().next()));
     }
 
     /** Notes the dedupe keys of an applied record, whose effects the stored state does not show yet. */
@@ -105,14 +110,17 @@ state.groups.held().forEach(group -> certainLetters.put(group.number(), group.de
     }
 
     /** Creates or renews {@link #LOST_GROUPS}. */
-public void noteLostGroups(At at, Changes changes) {
-ConsumerGroup known = state.groups.find(LOST_GROUPS, state.head.logStart());
-int number = known == null ? state.head.nextGroup() : known.number();
-if (known == null) {state.apply(new PartitionRecord.OpenGroup(LOST_GROUPS), at, changes);}
-Objects.requireNonNull(state.groups.find(number, state.head.logStart())).commit(CommittedOffset.NOTHING, at.timeMs(), changes);
-}
+    public void noteLostGroups(At at, Changes changes) {
+        ConsumerGroup known = state.groups.find(LOST_GROUPS, state.head.logStart());
+        int number = known == null ? state.head.nextGroup() : known.number();
+        if (known == null) {
+            state.apply(new PartitionRecord.OpenGroup(LOST_GROUPS), at, changes);
+        }
+        Objects.requireNonNull(state.groups.find(number, state.head.logStart()))
+                .commit(CommittedOffset.NOTHING, at.timeMs(), changes);
+    }
 
-/** The offsets that were left free for messages which are missing from their producers' sequences. */
+    /** The offsets that were left free for messages which are missing from their producers' sequences. */
     public List<OffsetRange> lostOffsets() {
         return List.copyOf(lostOffsets);
     }
@@ -129,7 +137,9 @@ Objects.requireNonNull(state.groups.find(number, state.head.logStart())).commit(
         if (safe == null) {
             safe = ofGroups(record);
         }
-        if (safe instanceof PartitionRecord.CommitOffset r && r.group() == UNKNOWN_GROUP) {noteLostGroups(at, changes);} else if (safe != null) {
+        if (safe instanceof PartitionRecord.CommitOffset r && r.group() == UNKNOWN_GROUP) {
+            noteLostGroups(at, changes);
+        } else if (safe != null) {
             state.apply(safe, at, changes);
             noteKeys(safe, at.timeMs(), keys);
         }
@@ -159,7 +169,8 @@ Objects.requireNonNull(state.groups.find(number, state.head.logStart())).commit(
         }
         boolean independent = record instanceof StoreBatch
                 || record instanceof DedupeRecord.SkipKeyed
-                || record instanceof HeldRecord.Carry || record instanceof RestoreRecord
+                || record instanceof HeldRecord.Carry
+                || record instanceof RestoreRecord
                 || record instanceof PartitionRecord.PackKeys
                 || record instanceof PartitionRecord.SkipNumbers
                 || record instanceof PartitionRecord.ForgetAllProducers;
@@ -264,30 +275,38 @@ Objects.requireNonNull(state.groups.find(number, state.head.logStart())).commit(
         } else if (record instanceof ModeRecord.ResetMembers r && group(r.group()) != UNKNOWN_GROUP) {
             return new ModeRecord.ResetMembers(group(r.group()), limited(r.offset()));
         } else if (record instanceof ModeRecord.PutGroup r && !DeadLetterNames.isReader(r.name())) {
-            return new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture())); }
-return ofRedeliveries(record);
-}
+            return new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture()));
+        }
+        return ofRedeliveries(record);
+    }
 
-/** A message that the group finished only after the loss needs none: here it is still owed. */
-private @Nullable PartitionRecord ofRedeliveries(PartitionRecord record) {
-if (record instanceof DeadLetterRecord.Resend r) {
-List<Letter> letters = r.letters().stream().filter(letter -> isFinished(r.group(), letter.offset()) && take(r.group(), letter)).toList();
-return letters.isEmpty() ? null : new DeadLetterRecord.Resend(r.group(), letters);
-} else if (record instanceof StoryRecord.Redeliver r && isFinished(r.group(), r.offset())) {
-Letter letter = r.letter();
-return (letter == null ? r.offset() >= state.head.logStart() : take(r.group(), letter)) ? r : null;
-}
-return null;
-}
+    /** A message that the group finished only after the loss needs none: here it is still owed. */
+    private @Nullable PartitionRecord ofRedeliveries(PartitionRecord record) {
+        if (record instanceof DeadLetterRecord.Resend r) {
+            List<Letter> letters = r.letters().stream()
+                    .filter(letter -> isFinished(r.group(), letter.offset()) && take(r.group(), letter))
+                    .toList();
+            return letters.isEmpty() ? null : new DeadLetterRecord.Resend(r.group(), letters);
+        } else if (record instanceof StoryRecord.Redeliver r && isFinished(r.group(), r.offset())) {
+            Letter letter = r.letter();
+            return (letter == null ? r.offset() >= state.head.logStart() : take(r.group(), letter)) ? r : null;
+        }
+        return null;
+    }
 
-private boolean isFinished(int number, long offset) {
-ConsumerGroup group = certainLetters.containsKey(number) ? state.groups.find(number, state.head.logStart()) : null;
-return group != null && group.cursor() != ConsumerGroup.NOT_STARTED && reached.test(group, offset) && group.outstanding().within(offset, offset + 1).isEmpty();
-}
+    private boolean isFinished(int number, long offset) {
+        ConsumerGroup group =
+                certainLetters.containsKey(number) ? state.groups.find(number, state.head.logStart()) : null;
+        return group != null
+                && group.cursor() != ConsumerGroup.NOT_STARTED
+                && reached.test(group, offset)
+                && group.outstanding().within(offset, offset + 1).isEmpty();
+    }
 
-private boolean take(int group, Letter letter) {
-return letter.number() < certainLetters.getOrDefault(group, 0L) && resent.add(List.of((long) group, letter.number()));
-}
+    private boolean take(int group, Letter letter) {
+        return letter.number() < certainLetters.getOrDefault(group, 0L)
+                && resent.add(List.of((long) group, letter.number()));
+    }
 
     /** Returns whether the group is to be created. A reader of dead letters is not: it begins with the first one anyway. */
     private boolean open(String name) {

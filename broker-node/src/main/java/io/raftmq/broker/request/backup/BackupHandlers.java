@@ -1,12 +1,6 @@
 package io.raftmq.broker.request.backup;
 
-import io.raftmq.meta.model.GroupSettings;
-import io.raftmq.meta.proto.MetaRecord;
-import io.raftmq.meta.record.GroupSettingsValues;
-import io.raftmq.client.wire.proto.BackupItem;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.HashMap;
-import java.util.function.Function;
 import com.google.protobuf.MessageLite;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
@@ -25,22 +19,28 @@ import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
+import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.ClassicOffsets;
 import io.raftmq.client.wire.proto.RestorePartition;
 import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import io.raftmq.client.wire.proto.RestoreSurveyRequest;
+import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.GroupSettingsValues;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.raft.RaftStore;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ public final class BackupHandlers implements AutoCloseable {
         table.put(ApiKey.BACKUP_PARTITION, this::backUp);
         table.put(ApiKey.RESTORE_SURVEY, call -> {
             RestoreSurveyRequest request = call.header(RestoreSurveyRequest.parser());
-            run(call, () -> StateSurvey.count(request, settingsAfter(request),  System.currentTimeMillis()));
+            run(call, () -> StateSurvey.count(request, settingsAfter(request), System.currentTimeMillis()));
         });
         table.put(ApiKey.RESTORE_PREPARE, call -> {
             RestorePartition request = call.header(RestorePartition.parser());
@@ -84,17 +84,23 @@ public final class BackupHandlers implements AutoCloseable {
     }
 
     /** Each group's settings once the restore has ended. */
-private Function<String, GroupSettings> settingsAfter(RestoreSurveyRequest request) {
-Map<String, GroupSettings> restored = new HashMap<>();
-try {
-for (BackupItem item : request.getGroupSettingsList()) {
-restored.put(item.getName(), GroupSettingsValues.from(MetaRecord.parseFrom(item.getRecord()).getGroupConfigured().getSettings()));
-}
-} catch (InvalidProtocolBufferException e) {throw new IllegalArgumentException("the backup's group settings cannot be read", e);}
-return group -> restored.getOrDefault(group, lookup.image().settingsOf(group));
-}
+    private Function<String, GroupSettings> settingsAfter(RestoreSurveyRequest request) {
+        Map<String, GroupSettings> restored = new HashMap<>();
+        try {
+            for (BackupItem item : request.getGroupSettingsList()) {
+                restored.put(
+                        item.getName(),
+                        GroupSettingsValues.from(MetaRecord.parseFrom(item.getRecord())
+                                .getGroupConfigured()
+                                .getSettings()));
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("the backup's group settings cannot be read", e);
+        }
+        return group -> restored.getOrDefault(group, lookup.image().settingsOf(group));
+    }
 
-private void backUp(Call call) {
+    private void backUp(Call call) {
         BackupPartitionRequest request = call.header(BackupPartitionRequest.parser());
         PartitionRuntime partition = lookup.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {

@@ -1,10 +1,8 @@
 package io.raftmq.broker.request.consume;
 
-import org.jspecify.annotations.Nullable;
-import io.raftmq.broker.partition.PartitionSalvage;
-import io.raftmq.broker.runtime.MirrorGroups;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.SharedProgress;
@@ -12,9 +10,11 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.runtime.LeaderContext;
+import io.raftmq.broker.runtime.MirrorGroups;
 import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import org.jspecify.annotations.Nullable;
 
 /** FETCH_OFFSET: where a group stands. A deposed leader must not answer this, so leadership is proved first. */
 final class FetchOffsetHandler implements ApiHandler {
@@ -79,11 +79,16 @@ final class FetchOffsetHandler implements ApiHandler {
         return answer.build();
     }
 
-private @Nullable CommittedOffset committed(PartitionMachine machine, String group, FetchOffsetRequest request) {
-CommittedOffset own = machine.groups().committed(group);
-if (own != null) {return own;} else if (request.getAnyMirror()) {return MirrorGroups.newestCheckpoint(machine);}
-// A pull group without an offset may have lost it, and must not skip to the end.
-boolean mayBeLost = machine.groups().committed(PartitionSalvage.LOST_GROUPS) != null && partitions.subscriptionVersion(request.getGroup()) == 0;
-return mayBeLost ? new CommittedOffset(machine.logStartOffset(), 0, 0, "") : null;
-}
+    private @Nullable CommittedOffset committed(PartitionMachine machine, String group, FetchOffsetRequest request) {
+        CommittedOffset own = machine.groups().committed(group);
+        if (own != null) {
+            return own;
+        } else if (request.getAnyMirror()) {
+            return MirrorGroups.newestCheckpoint(machine);
+        }
+        // A pull group without an offset may have lost it, and must not skip to the end.
+        boolean mayBeLost = machine.groups().committed(PartitionSalvage.LOST_GROUPS) != null
+                && partitions.subscriptionVersion(request.getGroup()) == 0;
+        return mayBeLost ? new CommittedOffset(machine.logStartOffset(), 0, 0, "") : null;
+    }
 }

@@ -132,7 +132,10 @@ final class ProduceHandler implements ApiHandler {
                 .decideSend(
                         batch,
                         request.hasTransaction() ? request.getTransaction() : null,
-                        dedupeWindowMs, owner, leader::wasGivenUp, leader.nowMs());
+                        dedupeWindowMs,
+                        owner,
+                        leader::wasGivenUp,
+                        leader.nowMs());
     }
 
     private int maxMessageBytes(long topicUid) {

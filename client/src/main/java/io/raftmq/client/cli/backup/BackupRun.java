@@ -74,8 +74,8 @@ public final class BackupRun {
     private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) {
         // Read last, so that it has every producer id, group version and owner epoch that a partition has.
         BackupMetadataResponse after = cluster.metadata();
-        List<BackupTopic> topics = after.getTopicsList().stream()
-                .map(copy::withGapsIfUnopened).toList();
+        List<BackupTopic> topics =
+                after.getTopicsList().stream().map(copy::withGapsIfUnopened).toList();
         Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
         return BackupManifest.newBuilder()
                 .setId(ManifestFormat.newId(started))

@@ -1,8 +1,5 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.function.Consumer;
-import java.time.Clock;
-import org.slf4j.LoggerFactory;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.BackupChunk;
@@ -10,9 +7,12 @@ import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The backups in one store: reads them, and checks everything that it returns. */
 public final class Backups {
@@ -20,24 +20,34 @@ public final class Backups {
 
     private @Nullable StoreLock lock;
 
-interface Reading {void run() throws IOException;}
+    interface Reading {
+        void run() throws IOException;
+    }
 
-public Backups(ObjectStore store) {
+    public Backups(ObjectStore store) {
         this.store = store;
     }
 
-/** Keeps a prune from beginning meanwhile, and refuses while one runs. */
-void whileLocked(Consumer<String> warn, Reading reading) throws IOException {
-try (StoreLock held = StoreLock.acquireIfWritable(store, Clock.systemUTC(), warn)) {
-lock = held;
-reading.run();
-} finally {lock = null;}
-}
+    /** Keeps a prune from beginning meanwhile, and refuses while one runs. */
+    void whileLocked(Consumer<String> warn, Reading reading) throws IOException {
+        try (StoreLock held = StoreLock.acquireIfWritable(store, Clock.systemUTC(), warn)) {
+            lock = held;
+            reading.run();
+        } finally {
+            lock = null;
+        }
+    }
 
-/** A reader goes on without its lock, since it checks every chunk. */
-private void renewLock() {
-try {if (lock != null) {lock.renew();}} catch (IOException e) {LoggerFactory.getLogger(Backups.class).warn("the store's lock was not renewed: {}", e.getMessage());}
-}
+    /** A reader goes on without its lock, since it checks every chunk. */
+    private void renewLock() {
+        try {
+            if (lock != null) {
+                lock.renew();
+            }
+        } catch (IOException e) {
+            LoggerFactory.getLogger(Backups.class).warn("the store's lock was not renewed: {}", e.getMessage());
+        }
+    }
 
     /** Oldest first. */
     public List<String> ids() throws IOException {
@@ -94,7 +104,7 @@ try {if (lock != null) {lock.renew();}} catch (IOException e) {LoggerFactory.get
     /** A chunk's part of the snapshot stream, or those of its entries that the partition needs. */
     ByteBuffer read(BackupManifest manifest, BackupPartition partition, BackupChunk chunk) throws IOException {
         renewLock();
-ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
+        ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
         return format.body(
                 chunk,
                 store.get(format.key(chunk), chunk.getSize() + 1),

@@ -55,13 +55,17 @@ final class ClusterCopy {
     }
 
     /** A topic that was being restored at any time is marked so, and all its partitions are gaps. */
-BackupTopic withGapsIfUnopened(BackupTopic topic) {
-if (!topic.getRestoring() && !unopened.contains(topic.getUid())) {return topic;}
-for (int number = 0; number < topic.getPartitions(); number++) {addGap(new PartitionId(topic.getUid(), number), "it is being restored");}
-return topic.toBuilder().setRestoring(true).build();
-}
+    BackupTopic withGapsIfUnopened(BackupTopic topic) {
+        if (!topic.getRestoring() && !unopened.contains(topic.getUid())) {
+            return topic;
+        }
+        for (int number = 0; number < topic.getPartitions(); number++) {
+            addGap(new PartitionId(topic.getUid(), number), "it is being restored");
+        }
+        return topic.toBuilder().setRestoring(true).build();
+    }
 
-private void copy(BackupTopic topic, PartitionId id) throws IOException {
+    private void copy(BackupTopic topic, PartitionId id) throws IOException {
         Optional<ClassicOffsets> rewind = GroupTopics.includes(topic)
                 ? offsets.getOrDefault(id, Optional.of(ClassicOffsets.getDefaultInstance()))
                 : Optional.empty();

@@ -1,15 +1,15 @@
 package io.raftmq.client.cli.backup;
 
-import io.raftmq.client.wire.proto.BackupItem;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.admin.BackupCalls;
+import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.RestoreSurvey;
 import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +27,15 @@ final class Forecast {
     private final Backups backups;
     private final BackupManifest manifest;
     private final boolean pausesDeadlines;
-private final List<BackupItem> groupSettings;
+    private final List<BackupItem> groupSettings;
     private final Set<String> groups = new TreeSet<>();
     private RestoreSurvey sum = RestoreSurvey.getDefaultInstance();
     private boolean known = true;
 
     Forecast(BackupCalls cluster, Backups backups, BackupManifest manifest, boolean pausesDeadlines, boolean whole) {
-this.groupSettings = manifest.getItemsList().stream().filter(item -> whole && !pausesDeadlines && item.getKind().equals("group-settings")).toList();
+        this.groupSettings = manifest.getItemsList().stream()
+                .filter(item -> whole && !pausesDeadlines && item.getKind().equals("group-settings"))
+                .toList();
         this.cluster = cluster;
         this.backups = backups;
         this.manifest = manifest;
@@ -56,7 +58,8 @@ this.groupSettings = manifest.getItemsList().stream().filter(item -> whole && !p
             RestoreSurveyRequest.Builder request = RestoreSurveyRequest.newBuilder()
                     .setTimeMs(partition.getTimeMs())
                     .setRetentionMs(topic.create().getSettings().getRetentionMs())
-                    .setPausesDeadlines(pausesDeadlines).addAllGroupSettings(groupSettings);
+                    .setPausesDeadlines(pausesDeadlines)
+                    .addAllGroupSettings(groupSettings);
             sum = sum.toBuilder().clearDone().build();
             ByteBuffer stream = ByteBuffer.allocate(0);
             for (int i = 0; i < partition.getStateCount() && wantsMore(); i++) {

@@ -66,26 +66,38 @@ final class InPlaceRestore {
     }
 
     /** Stops the partition and gives up its replicas. After a refusal it continues as it was, unless an earlier run has given them up. */
-private RestoreMetadataResponse place(int number, BackupPartition copy) throws IOException {
-List<Integer> eligible = nodes.stream().filter(node -> !node.getDraining()).map(NodeInfo::getId).toList();
-List<Integer> withoutRoom = RestoreRoom.of(cluster).toAvoid(copy, eligible, topic.create().getSettings().getReplicationFactor());
-RestorePartition.Builder stop = step(number, RestorePartitionStep.RESTORE_STOP, 0);
-long term = decide(stop).getTerm();
-try {
-if (term == 0) {
-requireNothingToLose(stop); // a message may have arrived since the plan
-}
-return decide(step(number, RestorePartitionStep.RESTORE_ERASE, term).setBackupTerm(copy.getPoint().getAppliedTerm()).addAllWithoutRoom(withoutRoom));
-} catch (IOException | RaftMqException e) {
-if (term == 0) {reopen(number, e);}
-throw e;
-}
-}
+    private RestoreMetadataResponse place(int number, BackupPartition copy) throws IOException {
+        List<Integer> eligible = nodes.stream()
+                .filter(node -> !node.getDraining())
+                .map(NodeInfo::getId)
+                .toList();
+        List<Integer> withoutRoom = RestoreRoom.of(cluster)
+                .toAvoid(copy, eligible, topic.create().getSettings().getReplicationFactor());
+        RestorePartition.Builder stop = step(number, RestorePartitionStep.RESTORE_STOP, 0);
+        long term = decide(stop).getTerm();
+        try {
+            if (term == 0) {
+                requireNothingToLose(stop); // a message may have arrived since the plan
+            }
+            return decide(step(number, RestorePartitionStep.RESTORE_ERASE, term)
+                    .setBackupTerm(copy.getPoint().getAppliedTerm())
+                    .addAllWithoutRoom(withoutRoom));
+        } catch (IOException | RaftMqException e) {
+            if (term == 0) {
+                reopen(number, e);
+            }
+            throw e;
+        }
+    }
 
-/** The metadata refuses this if the replicas were given up after all. */
-private void reopen(int number, Exception cause) {
-try {decide(step(number, RestorePartitionStep.RESTORE_OPEN, 0));} catch (RaftMqException e) {cause.addSuppressed(e);}
-}
+    /** The metadata refuses this if the replicas were given up after all. */
+    private void reopen(int number, Exception cause) {
+        try {
+            decide(step(number, RestorePartitionStep.RESTORE_OPEN, 0));
+        } catch (RaftMqException e) {
+            cause.addSuppressed(e);
+        }
+    }
 
     private void requireNothingToLose(RestorePartition.Builder request) throws IOException {
         List<RestorePrepareResponse> replicas = cluster.prepare(nodes, request.build());

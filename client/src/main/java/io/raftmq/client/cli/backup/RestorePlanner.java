@@ -1,6 +1,5 @@
 package io.raftmq.client.cli.backup;
 
-import io.raftmq.client.wire.proto.RestoreSurvey;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.cli.backup.RestorePlan.Target;
@@ -13,6 +12,7 @@ import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.client.wire.proto.RestoreSurvey;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +79,7 @@ final class RestorePlanner {
             checkUnknownGroups();
         }
         checkGaps();
-checkExpiry();
+        checkExpiry();
         RestoreRoom room = RestoreRoom.of(cluster);
         room.requireAnyPlacement(
                 topics.stream()
@@ -200,16 +200,25 @@ checkExpiry();
     }
 
     private void checkExpiry() throws IOException {
-RestoreSurvey counts = forecast.sum();
-if (pausesDeadlines || counts == null || options.allowIncomplete() || chosen().allMatch(topic -> hasBegun(topic, false))) {return;}
-long messages = options.retention() == null ? counts.getBeyondRetention() : 0;
-if (messages + counts.getExpiredLetters() + counts.getExpiredTransactions() > 0) {
-throw new IOException(Counts.of(messages, "message") + ", " + Counts.of(counts.getExpiredLetters(), "dead letter") + " and " + Counts.of(counts.getExpiredTransactions(), "open transaction")
-+ " would expire at once, since the time since the backup counts below feature level " + LOSSLESS_LEVEL + ". To keep them, first run raftmq cluster alter --feature-level " + LOSSLESS_LEVEL + "; to give them up, add --allow-incomplete");
-}
-}
+        RestoreSurvey counts = forecast.sum();
+        if (pausesDeadlines
+                || counts == null
+                || options.allowIncomplete()
+                || chosen().allMatch(topic -> hasBegun(topic, false))) {
+            return;
+        }
+        long messages = options.retention() == null ? counts.getBeyondRetention() : 0;
+        if (messages + counts.getExpiredLetters() + counts.getExpiredTransactions() > 0) {
+            throw new IOException(
+                    Counts.of(messages, "message") + ", " + Counts.of(counts.getExpiredLetters(), "dead letter")
+                            + " and " + Counts.of(counts.getExpiredTransactions(), "open transaction")
+                            + " would expire at once, since the time since the backup counts below feature level "
+                            + LOSSLESS_LEVEL + ". To keep them, first run raftmq cluster alter --feature-level "
+                            + LOSSLESS_LEVEL + "; to give them up, add --allow-incomplete");
+        }
+    }
 
-private void addNotes() {
+    private void addNotes() {
         if (!pausesDeadlines) {
             notes.add("below feature level " + LOSSLESS_LEVEL
                     + " the time since the backup counts: old messages, dead letters and open transactions"

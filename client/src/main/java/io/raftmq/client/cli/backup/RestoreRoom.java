@@ -63,13 +63,18 @@ final class RestoreRoom {
     }
 
     /** The nodes that lack room for the partition. Refuses if too few are left for its replicas. */
-List<Integer> toAvoid(BackupPartition partition, List<Integer> nodes, int replicas) throws IOException {
-List<Integer> lacking = nodes.stream().filter(node -> bytes(partition) > room.getOrDefault(node, Long.MAX_VALUE)).toList();
-if (nodes.size() - lacking.size() < replicas) {place(partition, lacking); requirePlaced();}
-return lacking;
-}
+    List<Integer> toAvoid(BackupPartition partition, List<Integer> nodes, int replicas) throws IOException {
+        List<Integer> lacking = nodes.stream()
+                .filter(node -> bytes(partition) > room.getOrDefault(node, Long.MAX_VALUE))
+                .toList();
+        if (nodes.size() - lacking.size() < replicas) {
+            place(partition, lacking);
+            requirePlaced();
+        }
+        return lacking;
+    }
 
-void place(BackupPartition partition, List<Integer> nodes) {
+    void place(BackupPartition partition, List<Integer> nodes) {
         nodes.forEach(node -> placed.merge(node, bytes(partition), Long::sum));
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.function.Consumer;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupManifest;
@@ -13,6 +12,7 @@ import io.raftmq.client.wire.proto.TopicInfo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,31 +25,32 @@ public final class RestoreRun {
 
     private final BackupCalls cluster;
     private final Backups backups;
-private final ReplicaWriter writer;
+    private final ReplicaWriter writer;
     private final RestorePlan plan;
     private final Transfer transfer;
 
     public RestoreRun(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) {
         this.cluster = cluster;
         this.writer = new ReplicaWriter(cluster, backups, plan, transfer);
-        this.backups = backups;this.plan = plan;
+        this.backups = backups;
+        this.plan = plan;
         this.transfer = transfer;
     }
 
     /** Returns when every partition has a leader. */
     public void run() throws IOException {
-backups.whileLocked(warning -> {}, this::restore);
-}
+        backups.whileLocked(warning -> {}, this::restore);
+    }
 
-/** The same, after a check of every chunk. */
-public void verifyAndRun(Consumer<String> warn) throws IOException {
-backups.whileLocked(warn, () -> {
-backups.verify(plan.manifest(), plan.partitions(), transfer);
-restore();
-});
-}
+    /** The same, after a check of every chunk. */
+    public void verifyAndRun(Consumer<String> warn) throws IOException {
+        backups.whileLocked(warn, () -> {
+            backups.verify(plan.manifest(), plan.partitions(), transfer);
+            restore();
+        });
+    }
 
-private void restore() throws IOException {
+    private void restore() throws IOException {
         if (plan.inPlace()) {
             new InPlaceRestore(cluster, plan).run(writer, transfer);
             return;

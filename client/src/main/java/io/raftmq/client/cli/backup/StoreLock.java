@@ -1,15 +1,15 @@
 package io.raftmq.client.cli.backup;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
 import io.raftmq.client.objectstore.ObjectStore;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreLock implements AutoCloseable {
     /** A restore takes this kind too, which the prune of 0.2.0 knows. */
-static final String CREATE = "create";
+    static final String CREATE = "create";
+
     static final String PRUNE = "prune";
 
     private static final String PREFIX = "locks/";
@@ -41,23 +42,27 @@ static final String CREATE = "create";
     static StoreLock acquire(ObjectStore store, String kind, Clock clock) throws IOException {
         StoreLock lock = new StoreLock(store, kind, clock);
         lock.write();
-return exclusive(lock);
-}
+        return exclusive(lock);
+    }
 
-/** For a restore, which must also work from a store that is read-only or full: then it warns and returns null. */
-static @Nullable StoreLock acquireIfWritable(ObjectStore store, Clock clock, Consumer<String> warn) throws IOException {
-StoreLock lock = new StoreLock(store, CREATE, clock);
-try {lock.write();} catch (IOException e) {
-warn.accept("the store cannot be locked (" + e.getMessage() + "): do not run backup prune until the restore has ended");
-return null;
-}
-return exclusive(lock);
-}
+    /** For a restore, which must also work from a store that is read-only or full: then it warns and returns null. */
+    static @Nullable StoreLock acquireIfWritable(ObjectStore store, Clock clock, Consumer<String> warn)
+            throws IOException {
+        StoreLock lock = new StoreLock(store, CREATE, clock);
+        try {
+            lock.write();
+        } catch (IOException e) {
+            warn.accept("the store cannot be locked (" + e.getMessage()
+                    + "): do not run backup prune until the restore has ended");
+            return null;
+        }
+        return exclusive(lock);
+    }
 
-private static StoreLock exclusive(StoreLock lock) throws IOException {
-ObjectStore store = lock.store;
-String kind = lock.kind;
-try {
+    private static StoreLock exclusive(StoreLock lock) throws IOException {
+        ObjectStore store = lock.store;
+        String kind = lock.kind;
+        try {
             for (String other : store.list(PREFIX).keySet()) {
                 Matcher parts = KEY.matcher(other);
                 if (!parts.matches() || parts.group(1).equals(kind)) {
@@ -66,9 +71,9 @@ try {
                 Instant expiry =
                         Instant.ofEpochMilli(Long.parseLong(parts.group(2))).plus(STALE);
                 if (lock.clock.instant().isBefore(expiry)) {
-                    throw new IOException(
-                            (kind.equals(PRUNE) ? "a backup create or restore" : "a backup prune") + " is running on " + store + ": try again when it has ended."
-                                    + " If it was killed, its lock " + other + " expires at " + expiry);
+                    throw new IOException((kind.equals(PRUNE) ? "a backup create or restore" : "a backup prune")
+                            + " is running on " + store + ": try again when it has ended."
+                            + " If it was killed, its lock " + other + " expires at " + expiry);
                 }
                 store.delete(other);
             }

@@ -206,7 +206,8 @@ class BackupFormatTest {
         try (StoreLock running = StoreLock.acquire(store, StoreLock.CREATE, now)) {
             put(FORMAT.state(ByteString.copyFromUtf8("in no manifest yet")));
             Prune prune = new Prune(store, now);
-            assertThatThrownBy(() -> prune.run(prune.plan(1))).hasMessageContaining("a backup create or restore is running");
+            assertThatThrownBy(() -> prune.run(prune.plan(1)))
+                    .hasMessageContaining("a backup create or restore is running");
             assertThat(store.list("chunks/")).hasSize(3);
             running.check();
 

@@ -60,7 +60,7 @@ class RoomTest {
         assertThatThrownBy(() -> room.requireAnyPlacement(topic(partition, 3), nodes))
                 .hasMessageContainingAll("node 2", "node 3");
         assertThat(room.toAvoid(partition, nodes, 1)).containsExactly(2, 3);
-room.place(partition, List.of(3));
+        room.place(partition, List.of(3));
         assertThatThrownBy(room::requirePlaced).hasMessageContaining("node 3 needs 10.0 MiB and has room for 5.0 MiB");
     }
 

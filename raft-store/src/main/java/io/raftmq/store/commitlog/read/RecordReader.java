@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog.read;
 
-import java.util.Objects;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.CorruptEntry;
@@ -24,6 +23,7 @@ import io.raftmq.store.commitlog.segment.SegmentHeader;
 import io.raftmq.store.commitlog.segment.Sidecar;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -65,11 +65,11 @@ public final class RecordReader {
     }
 
     /** The payload's length by the index alone, not verified; -1 if the entry cannot be found. */
-public int length(GroupIndex index, long entry) {
-return Objects.requireNonNullElse(peek(index, entry, Spot::length), -1);
-}
+    public int length(GroupIndex index, long entry) {
+        return Objects.requireNonNullElse(peek(index, entry, Spot::length), -1);
+    }
 
-/** The entry's payload as it is on the disk; null if it cannot be found. */
+    /** The entry's payload as it is on the disk; null if it cannot be found. */
     public @Nullable ByteBuffer unverified(GroupIndex index, long entry) {
         return peek(index, entry, spot -> spot.read(RecordHeader.BYTES, spot.length));
     }

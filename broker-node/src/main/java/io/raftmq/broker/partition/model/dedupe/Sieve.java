@@ -1,12 +1,12 @@
 package io.raftmq.broker.partition.model.dedupe;
 
-import java.util.function.Predicate;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a batch's new messages from those that were stored before, in the same batch too. */
@@ -31,7 +31,8 @@ public final class Sieve {
      */
     public static List<Sifted> sift(
             List<KeyHash> keys,
-            Function<KeyHash, @Nullable KeyedMessage> known, Predicate<KeyedMessage> lost,
+            Function<KeyHash, @Nullable KeyedMessage> known,
+            Predicate<KeyedMessage> lost,
             long nowMs,
             long windowMs,
             long nextOffset) {
