@@ -110,6 +110,22 @@ class GroupLedgerTest {
 
     @Test
     @Order(2)
+    void copiesInTheRetryAndDeadLetterTopicsAreCounted() {
+        try (Producer producer = client.producer()) {
+            client.admin().createTopic("%RETRY%archive", 1, TopicSettings.defaults());
+            client.admin().createTopic("%DEAD%archive", 1, TopicSettings.defaults());
+            producer.send(Message.builder("%RETRY%archive")
+                    .body("again")
+                    .delay(Duration.ofHours(1))
+                    .build());
+            producer.send(Message.builder("%DEAD%archive").body("dead").build());
+        }
+        assertThat(ledger("archive").topics()).containsExactly("orders", "%DEAD%archive", "%RETRY%archive");
+        assertThat(parts("archive")).isEqualTo("{COMMITTED=4, DEAD_LETTERED=1, RETRYING=1, WAITING=2}");
+    }
+
+    @Test
+    @Order(3)
     void aLossToAFullDiskOutlivesItsLeaderAndAnUnavailablePartitionIsNamed() throws Exception {
         client.admin().createTopic("single", 3, TopicSettings.defaults().withReplicationFactor(1));
         send("ok", "ok", "ok");

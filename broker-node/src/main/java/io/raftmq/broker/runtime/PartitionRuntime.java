@@ -143,6 +143,11 @@ public final class PartitionRuntime implements GroupListener {
             return;
         }
         call.whenAnswered(() -> admission.release(size));
+        resume(call, operation);
+    }
+
+    /** As {@link #submit}, for a call that was admitted before. */
+    public void resume(Call call, PartitionOperation operation) {
         mailbox.submit(() -> {
             LeaderContext context = replica.leading();
             if (context == null) {

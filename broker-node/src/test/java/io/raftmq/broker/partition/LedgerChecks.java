@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition;
 
+import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.client.wire.proto.GroupLedgerResponse;
 import java.util.Locale;
 import java.util.Map;
@@ -12,7 +13,9 @@ final class LedgerChecks {
     /** The parts that are not 0, by the names of their fields in upper case. */
     static Map<String, Long> parts(PartitionMachine machine, String group, long nowMs) {
         Map<String, Long> parts = new TreeMap<>();
-        GroupLedgerResponse.Builder account = machine.ledgers().of(group, nowMs);
+        GroupLedgers.Reading reading = machine.ledgers().of(group, nowMs);
+        reading.step(2);
+        GroupLedgerResponse.Builder account = reading.finish();
         account.clone()
                 .clearTotal()
                 .clearPresent()

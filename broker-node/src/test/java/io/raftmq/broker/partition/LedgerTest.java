@@ -67,7 +67,7 @@ class LedgerTest {
         assertThat(ledger(GROUP)).isEqualTo("{ACKNOWLEDGED=1000, EXPIRED=1000}");
         assertThat(p.state.dump().get("5800000001").length() / 2).isLessThan(256);
         reset(GroupMode.SHARED, 1_000);
-        assertThat(p.machine.ledgers().of(GROUP, p.now).getUnknown()).isBetween(1L, 250L);
+        assertThat(p.machine.ledgers().of(GROUP, p.now).finish().getUnknown()).isBetween(1L, 250L);
         reset(GroupMode.SHARED, 0);
         assertThat(ledger(GROUP)).isEqualTo("{WAITING=2000}");
         p.committed(p.leader.decideDeleteGroup(GROUP, p.now));
@@ -164,6 +164,23 @@ class LedgerTest {
                         .build(),
                 p.now));
         assertThat(p.machine.groups().names()).isEmpty();
+    }
+
+    @Test
+    void aReadingInStepsShowsItsFirstMomentUnlessATrimIntervenes() {
+        p.produce(3);
+        for (int i = 0; i < 10; i++) {
+            p.committed(p.leader.decideProduce(TestBatches.with(List.of(TestBatches.priority(5))), p.now));
+        }
+        consume(8);
+        GroupLedgers.Reading early = p.machine.ledgers().of(GROUP, p.now);
+        GroupLedgers.Reading late = p.machine.ledgers().of(GROUP, p.now);
+        assertThat(early.step(3)).isFalse();
+        consume(5);
+        assertThat(early.finish().getWaiting()).isEqualTo(5);
+        assertThat(late.isOutdated()).isFalse();
+        p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now));
+        assertThat(late.isOutdated()).isTrue();
     }
 
     private String ledger(String group) {

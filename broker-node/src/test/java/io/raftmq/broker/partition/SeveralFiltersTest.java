@@ -71,6 +71,7 @@ class SeveralFiltersTest {
                         .filter(i -> masks.get(i) != 0)
                         .boxed()
                         .toList());
+        assertEverythingElseIsFiltered();
         for (Integer lane : List.of(0, 1)) {
             assertThat(acked.stream().filter(offset -> lane.equals(lanes.get(offset))))
                     .as("seed " + seed)
@@ -88,6 +89,7 @@ class SeveralFiltersTest {
         assertThat(acked).as("the table is full of awaited messages").hasSizeLessThan(TABLE);
         drain(0, List.of(), List.of(1));
         assertThat(acked).hasSize(2 * TABLE);
+        LedgerChecks.assertBalanced(p.machine);
     }
 
     @Test
@@ -102,6 +104,12 @@ class SeveralFiltersTest {
         drain(0, List.of(), List.of());
         assertThat(acked).containsExactly(0);
         assertThat(p.machine.groups().shared(TestPartition.GROUP)).isEqualTo(new SharedProgress(2, 0, 0, -1));
+        assertEverythingElseIsFiltered();
+    }
+
+    private void assertEverythingElseIsFiltered() {
+        assertThat(LedgerChecks.parts(p.machine, TestPartition.GROUP, p.now))
+                .isEqualTo(Map.of("ACKNOWLEDGED", (long) acked.size(), "FILTERED", (long) masks.size() - acked.size()));
     }
 
     private void send(int mask, MessageTraits traits) {

@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -128,7 +129,8 @@ final class LedgerCalls {
                     .getTopicsList()
                     .forEach(topic -> stored.put(topic.getName(), topic.getPartitionsCount()));
         }
-        Map<String, Integer> sizes = new TreeMap<>();
+        Map<String, Integer> sizes =
+                new TreeMap<>(Comparator.comparing(SystemTopic::holdsCopies).thenComparing(Comparator.naturalOrder()));
         names.forEach(name -> sizes.put(name, stored.getOrDefault(SystemTopic.topicOf(name), 0)));
         for (String name : required) {
             if (sizes.getOrDefault(name, 0) == 0 && names.stream().noneMatch(part -> part.startsWith(name + '/'))) {

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Ledger;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.Unfinished;
+import io.raftmq.broker.partition.state.UnreachedCount;
 import io.raftmq.client.wire.proto.GroupLedgerResponse;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,28 @@ public final class GroupLedgers {
 
     /** What a group has lost to a full disk, and the group time of the last such deletion. */
     public record SpaceLoss(long messages, long lastMs) {}
+
+    /** A group's account at one moment, which lacks only the count of the messages that it had not reached. */
+    public record Reading(
+            GroupLedgerResponse partial, @Nullable UnreachedCount unreached, boolean recorded) {
+        /** Counts on, and returns whether {@link #finish} has nothing left to read. */
+        public boolean step(int rows) {
+            return unreached == null || unreached.step(rows);
+        }
+
+        /** Whether it must be begun again, because of a trim. */
+        public boolean isOutdated() {
+            return unreached != null && unreached.isOutdated();
+        }
+
+        public GroupLedgerResponse.Builder finish() {
+            long waiting = partial.getWaiting() + (unreached == null ? 0 : unreached.finish());
+            GroupLedgerResponse.Builder account = partial.toBuilder().setWaiting(waiting);
+            return recorded
+                    ? account
+                    : account.setUnknown(partial.getTotal() - waiting - partial.getInFlight() - partial.getRetrying());
+        }
+    }
 
     public GroupLedgers(PartitionState state) {
         this.state = state;
@@ -30,7 +53,7 @@ public final class GroupLedgers {
     }
 
     /** The account of a group that has no state here. */
-    public GroupLedgerResponse.Builder ofAbsent(String name) {
+    public Reading ofAbsent(String name) {
         String queue = DeadLetterNames.queueOf(name);
         ConsumerGroup owner = queue == null ? null : find(queue);
         long start = queue == null ? state.head.logStart() : 0;
@@ -39,18 +62,19 @@ public final class GroupLedgers {
                 : owner == null ? 0 : owner.deadLetters().next();
         GroupLedgerResponse.Builder account =
                 GroupLedgerResponse.newBuilder().setTotal(end).setWaiting(end - start);
-        return state.head.keepsLedgers() ? account.setBeforeStart(start) : account.setUnknown(start);
+        boolean recorded = state.head.keepsLedgers();
+        return new Reading(account.setBeforeStart(recorded ? start : 0).build(), null, recorded);
     }
 
-    public GroupLedgerResponse.Builder of(String name, long nowMs) {
+    public Reading of(String name, long nowMs) {
         ConsumerGroup group = find(name);
         if (group == null) {
             return ofAbsent(name);
         }
         Unfinished unfinished = new Unfinished(state, group);
         GroupBacklog backlog = Objects.requireNonNull(new GroupStandings(state).backlog(name, nowMs));
-        long total = ofAbsent(name).getTotal();
-        long open = unfinished.unreached() + group.outstanding().messages();
+        long total = ofAbsent(name).partial().getTotal();
+        long open = group.outstanding().messages();
         GroupLedgerResponse.Builder account = GroupLedgerResponse.newBuilder()
                 .setPresent(true)
                 .setStarted(unfinished.hasStarted())
@@ -58,11 +82,8 @@ public final class GroupLedgers {
                 .setInFlight(backlog.inFlight())
                 .setRetrying(backlog.retrying())
                 .setWaiting(open - backlog.inFlight() - backlog.retrying());
-        Ledger ledger = state.ledgers.of(group);
-        if (ledger == null) {
-            return account.setUnknown(state.head.keepsLedgers() ? 0 : total - open);
-        }
-        return account.setBeforeStart(ledger.count(Disposition.BEFORE_START))
+        Ledger ledger = Objects.requireNonNullElseGet(state.ledgers.of(group), Ledger::new);
+        account.setBeforeStart(ledger.count(Disposition.BEFORE_START))
                 .setAcknowledged(ledger.count(Disposition.ACKNOWLEDGED))
                 .setCommitted(ledger.count(Disposition.COMMITTED))
                 .setFiltered(ledger.count(Disposition.FILTERED))
@@ -73,6 +94,7 @@ public final class GroupLedgers {
                 .setLost(ledger.count(Disposition.LOST))
                 .setDeadLettered(ledger.count(Disposition.DEAD_LETTERED))
                 .setUnknown(ledger.count(Disposition.UNKNOWN));
+        return new Reading(account.build(), unfinished.unreached(), state.head.keepsLedgers());
     }
 
     private @Nullable ConsumerGroup find(String name) {

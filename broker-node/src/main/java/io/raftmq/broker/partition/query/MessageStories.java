@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.held.HeldRun;
+import io.raftmq.broker.partition.model.ledger.Ledger;
 import io.raftmq.broker.partition.model.story.Beginning;
 import io.raftmq.broker.partition.model.story.Event;
 import io.raftmq.broker.partition.model.story.EventKind;
@@ -193,7 +194,7 @@ public final class MessageStories {
         return offset < group.cursor(Delivery.priorityOf(traits));
     }
 
-    /** Whether the message's last event is an ack since the group's last reset, counting resets that are not applied yet. */
+    /** Whether the message's last event is an ack that no reset has undone, counting resets that are not applied yet. */
     public boolean isAcked(ConsumerGroup group, long offset) {
         ConsumerGroup known = applied.groups.find(group.number(), applied.head.logStart());
         // The main cursor may pass a message with a priority after its ack.
@@ -205,7 +206,9 @@ public final class MessageStories {
             return false;
         }
         Event last = events.get(events.size() - 1);
-        return last.kind() == EventKind.ACKED && last.timeMs() > beginning.timeMs();
+        Ledger ledger = applied.ledgers.of(known);
+        boolean neverRewound = ledger != null && !ledger.mayHaveRewound(offset);
+        return last.kind() == EventKind.ACKED && (neverRewound || last.timeMs() > beginning.timeMs());
     }
 
     /** The traits of a message in the queue; none are known of others. */

@@ -176,10 +176,13 @@ final class LedgerReplay {
     /** Counts what the group's position shows as finished from an offset on, where the ledger has not seen how. */
     private void inherit(ConsumerGroup group, long from, Disposition disposition) {
         Unfinished now = new Unfinished(state, group);
-        long finished = now.end() - from - now.unreached() - group.outstanding().messages();
+        long finished = now.end()
+                - from
+                - now.unreached().finish()
+                - group.outstanding().messages();
         Ledger ledger = state.ledgers.edit(group);
         ledger.settle(new Tally(disposition, from, group.hasOvertaken() ? now.end() : now.position(), finished));
-        if (group.deadLetters().next() > 0) {
+        if (disposition == Disposition.UNKNOWN) {
             ledger.distrustLetters(from, group.deadLetters().next());
         }
     }

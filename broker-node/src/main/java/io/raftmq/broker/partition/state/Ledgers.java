@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The ledgers of a partition's groups. There are none below feature level 4, and none in a leader's view, since nothing is decided by them. */
+/** The ledgers of a partition's groups. There are none below feature level 4, and none in a leader's view, since no delivery depends on them. */
 public final class Ledgers {
     private final Map<Integer, Ledger> byGroup = new HashMap<>();
     private final Set<Integer> changed = new TreeSet<>();

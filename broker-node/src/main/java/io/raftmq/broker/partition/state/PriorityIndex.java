@@ -102,23 +102,7 @@ public final class PriorityIndex {
                 (key, value) -> false);
     }
 
-    /** How many messages of a priority lie in [from, to), which must be retained. */
-    static long count(StateOverlay state, int priority, long from, long to) {
-        if (from >= to) {
-            return 0;
-        }
-        long[] sum = {0};
-        StateReader.Visitor add = (key, value) -> {
-            long first = StateKeys.firstOfPriority(key);
-            sum[0] += Math.max(0, Math.min(to, first + count(value)) - Math.max(from, first));
-            return true;
-        };
-        state.floor(StateKeys.priority(priority, 0), StateKeys.priority(priority, from), add);
-        state.scan(StateKeys.priority(priority, from + 1), StateKeys.priority(priority, to), add);
-        return sum[0];
-    }
-
-    private static int count(byte[] value) {
+    static int count(byte[] value) {
         ByteSource from = new ByteSource(value);
         int count = from.varint(1, Integer.MAX_VALUE);
         from.end();

@@ -56,8 +56,8 @@ public final class Unfinished {
     }
 
     /** The retained messages that no cursor or commit has reached. */
-    public long unreached() {
-        return unreached(start(), end());
+    public UnreachedCount unreached() {
+        return count(start(), end());
     }
 
     /** As {@link #position}, but not above the cursor of a priority that has left messages behind the main cursor. */
@@ -65,7 +65,7 @@ public final class Unfinished {
         long first = position();
         for (int priority = 1; isShared() && priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
             long own = Math.max(start(), group.cursor(priority));
-            if (PriorityIndex.count(state.overlay, priority, own, first) > 0) {
+            UnreachedCount behind = new UnreachedCount(state, 0); behind.correct(priority, own, first, 1); if (behind.finish() > 0) {
                 first = own;
             }
         }
@@ -74,17 +74,20 @@ public final class Unfinished {
 
     /** Those of them in [from, to). A priority's cursor can be ahead of the main cursor or behind it. */
     long unreached(long from, long to) {
+        return count(from, to).finish();
+    }
+
+    private UnreachedCount count(long from, long to) {
         long position = position();
-        long count = Math.max(0, to - Math.max(from, position));
+        UnreachedCount count = new UnreachedCount(state, Math.max(0, to - Math.max(from, position)));
         if (prioritized && isShared() && !DeadLetterNames.isReader(group.name())) {
             for (int priority = 1; priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
                 long own = group.cursor(priority);
-                long between = PriorityIndex.count(
-                        state.overlay,
+                count.correct(
                         priority,
                         Math.max(from, Math.min(own, position)),
-                        Math.min(to, Math.max(own, position)));
-                count += own < position ? between : -between;
+                        Math.min(to, Math.max(own, position)),
+                        own < position ? 1 : -1);
             }
         }
         return count;

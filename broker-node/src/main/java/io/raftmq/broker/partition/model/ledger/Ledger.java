@@ -157,6 +157,11 @@ public final class Ledger {
         staleLetters = new StaleLetters(nextLetter, Math.min(offset, staleLetters.fromOffset()));
     }
 
+    /** False if no reset has ever made this offset unfinished again. */
+    public boolean mayHaveRewound(long offset) {
+        return offset >= staleLetters.fromOffset();
+    }
+
     /** Makes a finished message unfinished again, because its dead letter with that number was resent. */
     public void resend(long offset, long letter, long nextLetter) {
         boolean stale = letter < staleLetters.belowNumber() && offset >= staleLetters.fromOffset();
