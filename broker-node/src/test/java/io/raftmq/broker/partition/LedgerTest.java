@@ -183,6 +183,30 @@ class LedgerTest {
         assertThat(late.isOutdated()).isTrue();
     }
 
+    @Test
+    void aReadersAckUnderALostLeasePassesNoOtherLetter() {
+        p.committed(p.leader.decideProduce(
+                TestBatches.with(List.of(MessageTraits.PLAIN, TestBatches.priority(5), MessageTraits.PLAIN)), p.now));
+        for (var run : p.receive(3).leases()) {
+            p.committed(p.leader.decideChangeInvisible(
+                    ChangeInvisibleRequest.newBuilder()
+                            .setGroup(GROUP)
+                            .addRuns(TestPartition.run(run.firstOffset(), run.count(), run.leaseId()))
+                            .setFailed(true)
+                            .setReject(true)
+                            .build(),
+                    p.now));
+        }
+        String reader = DeadLetterNames.of(GROUP, "reader");
+        p.committed(p.leader.decideReceive(p.receiveRequest(1).setGroup(reader).build(), p.now));
+        var lost = p.leader.decideReceive(p.receiveRequest(2).setGroup(reader).build(), p.now);
+        p.leaderChange();
+        long lease = p.now(lost).leases().get(0).leaseId();
+        p.committed(p.leader.decideAck(
+                p.ackRequest(2, 1, lease).toBuilder().setGroup(reader).build(), p.now));
+        assertThat(ledger(reader)).isEqualTo("{ACKNOWLEDGED=1, IN_FLIGHT=1, WAITING=1}");
+    }
+
     private String ledger(String group) {
         return LedgerChecks.parts(p.machine, group, p.now).toString();
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
+import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
@@ -35,6 +36,9 @@ final class SkipDecider {
 
     /** Whether all messages from the group's cursor to {@code end} are plain and none of them was overtaken. */
     boolean isPlain(ConsumerGroup group, long end) {
+        if (DeadLetterNames.isReader(group.name())) {
+            return true; // its offsets are letter numbers, to which the queue's attributes do not apply
+        }
         if (group.hasOvertaken()) {
             return false;
         }

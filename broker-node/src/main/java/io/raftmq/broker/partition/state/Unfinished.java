@@ -65,7 +65,9 @@ public final class Unfinished {
         long first = position();
         for (int priority = 1; isShared() && priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
             long own = Math.max(start(), group.cursor(priority));
-            UnreachedCount behind = new UnreachedCount(state, 0); behind.correct(priority, own, first, 1); if (behind.finish() > 0) {
+            UnreachedCount behind = new UnreachedCount(state, 0);
+            behind.correct(priority, own, first, 1);
+            if (behind.finish() > 0) {
                 first = own;
             }
         }

@@ -80,7 +80,11 @@ final class GroupLedgerHandler implements ApiHandler {
     }
 
     private GroupLedgerResponse.Builder withClassicRules(
-            GroupLedgerResponse.Builder account, PartitionMachine machine, long delayed, String name, GroupLedgerRequest request) {
+            GroupLedgerResponse.Builder account,
+            PartitionMachine machine,
+            long delayed,
+            String name,
+            GroupLedgerRequest request) {
         MetadataImage image = partitions.image();
         String group = request.getGroup();
         String topic = image.topic(request.getTopicUid()).map(Topic::name).orElse("");
