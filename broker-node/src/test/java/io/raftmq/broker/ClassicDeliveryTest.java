@@ -92,11 +92,11 @@ class ClassicDeliveryTest {
 
     @Test
     void checksGoToTheConnectionThatAnnouncedTheGroup() throws Exception {
-        int leader = cluster.leaderOf(
-                cluster.node(1).api().image().topic("other").orElseThrow().uid());
-        ClassicMember shop = producer(leader % 3 + 1, "host@producer", "shop");
-        List<ClassicMember> others =
-                List.of(producer(leader % 3 + 1, "host@producer", "mail"), producer(leader, "host@producer", "mail"));
+        ClassicMember shop = producer(2, "host@producer", "shop");
+        List<ClassicMember> others = new ArrayList<>();
+        for (int node = 1; node <= 3; node++) {
+            others.add(producer(node, "host@producer", "mail"));
+        }
 
         send(shop, 310, "other", "TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A");
 
@@ -257,6 +257,16 @@ class ClassicDeliveryTest {
                 "the finding",
                 () -> client.admin().diagnose().findings().stream()
                         .anyMatch(finding -> finding.problem().contains(reason)));
+    }
+
+    @Test
+    void havingNoOffsetYetIsNoRefusal() throws Exception {
+        ClassicMember member = connect(1, "a", "fresh", TOPIC).join();
+        assertThat(decided(() -> member.ask(14, Map.of("setZeroIfNotFound", "false"), ""))
+                        .code())
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+        assertThat(client.admin().groupRefusals("fresh"))
+                .noneMatch(row -> row.reason().contains("no offset"));
     }
 
     private static String get(int node, String path) throws Exception {

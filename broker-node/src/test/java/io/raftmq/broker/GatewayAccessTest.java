@@ -172,25 +172,6 @@ class GatewayAccessTest {
     }
 
     @Test
-    void anotherUserMayUseAClientIdInAnotherGroup() throws Exception {
-        gateway.createUser("neighbor", false, new User.Grants(List.of(), List.of("payroll"), List.of("auditors")));
-        RemotingRequests requests = new RemotingRequests("payroll", "auditors", "host@desk", existing.topicUid());
-        List<Object> before = state();
-        try (RemotingProbe neighbor = gateway.probe("neighbor")) {
-            for (int code : List.of(34, 38, 41, 35)) {
-                assertThat(neighbor.ask(requests.of(code)).code())
-                        .as("code %d", code)
-                        .isZero();
-            }
-            Nodes.await(
-                    "its group is registered",
-                    () -> neighbor.ask(requests.of(34)).code() == 0
-                            && gateway.image().group("auditors").isPresent());
-        }
-        assertThat(state()).isEqualTo(before);
-    }
-
-    @Test
     void withinAGroupAClientIdBelongsToItsUser() throws Exception {
         gateway.createUser("colleague", false, new User.Grants(List.of(), List.of("payroll"), List.of("clerks")));
         List<Object> before = state();

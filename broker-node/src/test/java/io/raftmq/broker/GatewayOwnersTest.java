@@ -43,8 +43,8 @@ class GatewayOwnersTest {
 
                 String ofAlice = send(alice, HALF + "UNIQ_KEY\u0001A").text("msgId");
                 send(bob, HALF + "UNIQ_KEY\u0001B");
-                Nodes.await("repeated checks for bob", () -> checks(bob, "bob").size() >= 2);
-                assertThat(checks(bob, "bob")).containsOnly("B");
+                Nodes.await("repeated checks for bob", () -> checks(bob).size() >= 2);
+                assertThat(checks(bob)).containsOnly("B");
                 Command commit = Command.request(
                         37,
                         Map.of(
@@ -55,8 +55,7 @@ class GatewayOwnersTest {
                 assertThat(bob.ask(commit).code()).isEqualTo(ResponseCode.ILLEGAL_OPERATION);
 
                 Nodes.await(
-                        "the group's grant covers alice's",
-                        () -> checks(carol, "carol").contains("A"));
+                        "the group's grant covers alice's", () -> checks(carol).contains("A"));
                 assertThat(carol.ask(commit).code()).isZero();
             }
         }
@@ -74,9 +73,9 @@ class GatewayOwnersTest {
         return response[0];
     }
 
-    /** Sends a heartbeat as a producer of the group, and returns the ids in all checks so far. */
-    private static List<String> checks(RemotingProbe probe, String client) throws Exception {
-        String body = "{\"clientID\":\"" + client + "\",\"producerDataSet\":[{\"groupName\":\"shop\"}]}";
+    /** Sends a heartbeat as a producer of the group, with the same client id for all users, and returns the ids in all checks so far. */
+    private static List<String> checks(RemotingProbe probe) throws Exception {
+        String body = "{\"clientID\":\"host@DEFAULT\",\"producerDataSet\":[{\"groupName\":\"shop\"}]}";
         Command response = probe.ask(Command.request(34, Map.of()).withBody(body.getBytes(StandardCharsets.UTF_8)));
         assertThat(response.code()).as(response.remark()).isZero();
         return probe.pushed.stream().map(check -> check.text("msgId")).toList();

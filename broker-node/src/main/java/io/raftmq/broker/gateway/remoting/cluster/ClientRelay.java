@@ -105,11 +105,11 @@ public final class ClientRelay {
         List<Registration> all = clients.connected(clientId);
         List<Integer> asked = correlationId.isEmpty()
                 ? List.of()
-                : reachable(all).stream()
+                : all.stream()
                         .filter(each -> each.client().getConnection() != 0)
                         .map(Registration::node)
                         .distinct()
-                        .sorted(Comparator.comparing(node -> !isHere(node)))
+                        .sorted(Comparator.comparingInt(node -> isHere(node) ? 0 : nodes.isServing(node) ? 1 : 2))
                         .toList();
         CompletableFuture<Boolean> sent = CompletableFuture.completedFuture(false);
         for (int node : asked) {

@@ -116,11 +116,7 @@ final class CommitHandlers {
         }
         // A push consumer would ask for the end next, and miss what has arrived since it started.
         boolean push = member != null && GroupAccess.isPush(member);
-        boolean awaited = push
-                && exchange.image()
-                        .group(group)
-                        .filter(known -> known.awaited(topic, partition))
-                        .isPresent();
+        boolean awaited = push && PullPositions.isAwaited(exchange, group, topic, partition);
         GroupStart start = new GroupStart(
                 retries ? StartFrom.START_EARLIEST : StartFrom.START_LATEST,
                 push && from.equals("CONSUME_FROM_LAST_OFFSET")

@@ -15,6 +15,7 @@ import java.util.Set;
 /** Reports the failures of requests that RocketMQ's clients make in the background, and at best write to their own log. Thread-safe. */
 public final class RefusalReporter {
     private static final String PROTOCOL = "rocketmq";
+    private static final int QUERY_CONSUMER_OFFSET = 14;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int HEART_BEAT = 34;
     private static final int SEND_BACK = 36;
@@ -23,7 +24,7 @@ public final class RefusalReporter {
     private static final Map<Integer, String> HIDDEN = Map.ofEntries(
             Map.entry(11, "pull"),
             Map.entry(361, "pull"),
-            Map.entry(14, "offset query"),
+            Map.entry(QUERY_CONSUMER_OFFSET, "offset query"),
             Map.entry(UPDATE_CONSUMER_OFFSET, "commit"),
             Map.entry(HEART_BEAT, "heartbeat"),
             Map.entry(SEND_BACK, "retry of a failed message"),
@@ -51,10 +52,13 @@ public final class RefusalReporter {
         Command request = exchange.request();
         boolean send = request.isOneWay() && SENDS.contains(request.code());
         String what = send ? "one-way send, whose message may be lost" : HIDDEN.get(request.code());
-        if (what == null) {
+        Throwable cause = Futures.cause(thrown);
+        boolean noOffsetYet = request.code() == QUERY_CONSUMER_OFFSET
+                && cause instanceof RefusedException refused
+                && refused.code() == ResponseCode.QUERY_NOT_FOUND;
+        if (what == null || noOffsetYet) {
             return;
         }
-        Throwable cause = Futures.cause(thrown);
         String group = exchange.group().isEmpty()
                 ? request.text("consumerGroup", request.text("group", ""))
                 : exchange.group();
