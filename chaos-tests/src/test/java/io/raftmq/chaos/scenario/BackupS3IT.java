@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
@@ -24,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The backup runbook against a real S3 server, SeaweedFS, on loopback. */
+@ExtendWith(SharedClassArchive.class)
 class BackupS3IT {
     private static final Path WEED =
             Path.of(System.getenv().getOrDefault("RAFTMQ_SEAWEEDFS", "/tmp/raftmq-seaweedfs"), "bin/weed");

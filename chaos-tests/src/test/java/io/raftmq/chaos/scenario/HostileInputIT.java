@@ -7,6 +7,7 @@ import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.Health;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.RawConnection;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.workload.Topics;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a broken or hostile client sends to a real node: each gets a typed answer or a closed door, and the node serves on. */
+@ExtendWith(SharedClassArchive.class)
 class HostileInputIT {
     private static final byte[] NOTHING = new byte[0];
     private static final int UNASSIGNED_API = 77;

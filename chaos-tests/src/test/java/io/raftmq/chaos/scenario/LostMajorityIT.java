@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.chaos.cluster.BrokerCommand;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.history.Send;
 import io.raftmq.chaos.history.Sends;
@@ -24,10 +25,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three nodes are lost while the third lags. The runbook's commands bring the cluster back. */
+@ExtendWith(SharedClassArchive.class)
 class LostMajorityIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.workload.Judgement;
 import io.raftmq.chaos.workload.LogDrain;
@@ -19,10 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node loses its disk while traffic runs: it comes back empty, catches up, and in the end leads and serves everything. */
+@ExtendWith(SharedClassArchive.class)
 class WipedNodeIT {
     private static final String TOPIC = "wiped";
     private static final int PARTITIONS = 3;

@@ -3,6 +3,7 @@ package io.raftmq.chaos.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.scenario.Console;
 import io.raftmq.chaos.shop.audit.Audit;
 import java.nio.file.Files;
@@ -10,10 +11,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short day in the shop; {@code deploy/example-shop} has a longer one. */
+@ExtendWith(SharedClassArchive.class)
 class ExampleShopIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.history.Event;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.scenario.Runbook;
@@ -23,10 +24,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The backup runbook: leaders are killed during a backup under load, and the backup is restored to a smaller cluster. */
+@ExtendWith(SharedClassArchive.class)
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String TIMEOUT = "--timeout=120s";

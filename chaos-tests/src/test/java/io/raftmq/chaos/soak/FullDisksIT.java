@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.Equipment;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.machine.Ballast;
 import io.raftmq.chaos.machine.DiskProbe;
 import io.raftmq.chaos.workload.Site;
@@ -43,6 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Another program fills the disks of one, two and three nodes under load, with the default thresholds. Running groups are judged by
  * their workloads' checkers. Stopped groups must receive their backlog, except for exactly what the cluster reports as deleted.
  */
+@ExtendWith(SharedClassArchive.class)
 class FullDisksIT {
     private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -3,8 +3,8 @@ package io.raftmq.chaos.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.raftmq.chaos.cluster.ClassArchive;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.nemesis.Capabilities;
 import io.raftmq.chaos.nemesis.FaultKind;
 import io.raftmq.chaos.report.SoakIdentity;
@@ -55,7 +55,7 @@ record SharedSchedule(
         SoakReport told = RESUME ? SoakReport.goOn(report, identity) : SoakReport.begin(report, identity);
         progress.alsoTo(report.resolve("progress.txt"));
         RoundPlan first = new RoundPlan(1, SEED, can.possible(), workloads, ROUND, ROUND_LENGTH, PACE);
-        ClassArchive.make(Path.of("target", "class-archive").toAbsolutePath());
+        SharedClassArchive.make();
         long begin = System.nanoTime();
         try (ProcessCluster cluster = ProcessCluster.equipped(
                 directory.resolve("nodes"),
