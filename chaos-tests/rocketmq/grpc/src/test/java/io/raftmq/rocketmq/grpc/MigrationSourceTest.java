@@ -42,7 +42,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Migrates from real RocketMQ servers, and judges what each group receives. Run it with {@code chaos-tests/rocketmq/migration/run}. */
+/** Migrates from real RocketMQ servers, and judges what each group receives. Run it with {@code chaos-tests/rocketmq/reference/run migration}. */
 @EnabledIfSystemProperty(named = "rocketmq.sources", matches = ".+")
 @Execution(ExecutionMode.SAME_THREAD)
 @SuppressWarnings("deprecation") // the producer's internals stand in for the admin tools

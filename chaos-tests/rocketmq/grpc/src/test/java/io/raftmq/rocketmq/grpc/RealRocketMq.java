@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** RocketMQ's name server, one broker and, from version 5 on, a proxy, each in its own process. */
-final class RealRocketMq implements AutoCloseable {
-    static final String NAME_SERVER = "127.0.0.1:21876";
+public final class RealRocketMq implements AutoCloseable {
+    public static final String NAME_SERVER = "127.0.0.1:21876";
     static final String BROKER = "127.0.0.1:21911";
-    static final String PROXY = "127.0.0.1:21881";
+    public static final String PROXY = "127.0.0.1:21881";
 
     private final Path jars;
     private final Path dir;
     private final List<Process> processes = new ArrayList<>();
 
     /** @param jars a directory that is named after the version */
-    RealRocketMq(Path jars, Path dir) {
+    public RealRocketMq(Path jars, Path dir) {
         this.jars = jars;
         this.dir = dir;
     }
@@ -28,7 +28,7 @@ final class RealRocketMq implements AutoCloseable {
         return !jars.getFileName().toString().startsWith("4.");
     }
 
-    void start() throws Exception {
+    public void start() throws Exception {
         for (int port : List.of(21876, 21911, 21881)) {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close(); // fails if another program has it
         }
@@ -58,7 +58,7 @@ final class RealRocketMq implements AutoCloseable {
         """.formatted(NAME_SERVER));
     }
 
-    void startProxy() throws Exception {
+    public void startProxy() throws Exception {
         launch("proxy.ProxyStartup", "-pc", """
         {"proxyMode": "CLUSTER", "rocketMQClusterName": "DefaultCluster", "namesrvAddr": "%s",
          "localServeAddr": "127.0.0.1", "grpcServerPort": 21881, "remotingListenPort": 21880,

@@ -3,7 +3,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftmq</groupId>
-  <artifactId>migration-source</artifactId>
+  <artifactId>rocketmq-reference</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>

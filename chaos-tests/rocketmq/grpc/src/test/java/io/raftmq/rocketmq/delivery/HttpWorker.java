@@ -1,0 +1,83 @@
+package io.raftmq.rocketmq.delivery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.rocketmq.Loops;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+
+/** A consumer on the HTTP API. Each request goes to the next node, as behind a load balancer. */
+final class HttpWorker {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final List<String> nodes;
+    private final Member member;
+    private int requests;
+
+    HttpWorker(List<String> nodes, Member member) {
+        this.nodes = nodes;
+        this.member = member;
+    }
+
+    /** The first receive subscribes. Later failures are repeated, as an application would. */
+    AutoCloseable start() throws IOException, InterruptedException {
+        JsonNode first = receive("0s");
+        Loops loop = new Loops();
+        loop.add(20, count -> {
+            try {
+                process(count == 0 ? first : receive("1s"));
+            } catch (IOException e) {
+                System.err.println(member.group().name() + ": " + e);
+                Thread.sleep(200);
+            }
+        });
+        return loop;
+    }
+
+    private JsonNode receive(String wait) throws IOException, InterruptedException {
+        return post("receive", Map.of("subscriptions", member.subscriptions(), "max", 8, "wait", wait, "lease", "20s"))
+                .path("messages");
+    }
+
+    private void process(JsonNode messages) throws IOException, InterruptedException {
+        for (JsonNode message : messages) {
+            String receipt = message.get("receipt").asText();
+            if (member.listener().test(message.get("body").asText())) {
+                post("ack", Map.of("receipts", List.of(receipt)));
+            } else {
+                post("retry", Map.of("receipt", receipt));
+            }
+        }
+    }
+
+    private JsonNode post(String action, Map<String, Object> body) throws IOException, InterruptedException {
+        try {
+            return postToNextNode(action, body);
+        } catch (ConnectException nodeDown) {
+            return postToNextNode(action, body);
+        }
+    }
+
+    private JsonNode postToNextNode(String action, Map<String, Object> body) throws IOException, InterruptedException {
+        String node = nodes.get(requests++ % nodes.size());
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(URI.create("http://" + node + "/api/v1/groups/"
+                                + member.group().name() + "/" + action))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException(response.body());
+        }
+        return JSON.readTree(response.body());
+    }
+}

@@ -1,0 +1,105 @@
+package io.raftmq.rocketmq.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.PushConsumer;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.rocketmq.grpc.Fixture;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.impl.MQClientManager;
+
+/** A driver for each protocol. The clients keep their default start position; only their timers are shortened. */
+enum Library {
+    NATIVE {
+        @Override
+        AutoCloseable start(Site site, Member member) {
+            var options = PushConsumerOptions.builder(member.group().name()).threads(THREADS);
+            member.subscriptions().forEach(options::subscribe);
+            PushConsumer consumer = site.nativeClient()
+                    .pushConsumer(
+                            options.build(),
+                            message -> member.listener().test(new String(message.body(), UTF_8))
+                                    ? ConsumeResult.SUCCESS
+                                    : ConsumeResult.RETRY);
+            consumer.start();
+            return consumer;
+        }
+    },
+    CLASSIC {
+        @Override
+        AutoCloseable start(Site site, Member member) throws Exception {
+            DefaultMQPushConsumer consumer =
+                    new DefaultMQPushConsumer(member.group().name());
+            consumer.setNamesrvAddr(site.nameServers());
+            consumer.setInstanceName(member.id());
+            consumer.setConsumeThreadMin(THREADS);
+            consumer.setMaxReconsumeTimes(member.group().retries());
+            consumer.setMqClientApiTimeout(Site.TIMEOUT_MS);
+            consumer.setPollNameServerInterval(2_000);
+            consumer.setHeartbeatBrokerInterval(3_000);
+            consumer.setPersistConsumerOffsetInterval(500);
+            consumer.setAwaitTerminationMillisWhenShutdown(Site.TIMEOUT_MS);
+            for (var subscription : member.subscriptions().entrySet()) {
+                consumer.subscribe(subscription.getKey(), subscription.getValue());
+            }
+            consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+                context.setDelayLevelWhenNextConsume(1);
+                // If a send-back meets a killed node, the client itself picks a delay by this count: 10 s to 2 h.
+                messages.get(0).setReconsumeTimes(0);
+                return member.listener().test(new String(messages.get(0).getBody(), UTF_8))
+                        ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
+                        : ConsumeConcurrentlyStatus.RECONSUME_LATER;
+            });
+            synchronized (this) {
+                consumer.start();
+                // A later client with this id then gets its own connections, as it would in another process.
+                MQClientManager.getInstance().removeClientFactory(consumer.buildMQClientId());
+            }
+            return consumer::shutdown;
+        }
+    },
+    GRPC {
+        @Override
+        AutoCloseable start(Site site, Member member) throws Exception {
+            Map<String, FilterExpression> filters = new HashMap<>();
+            member.subscriptions().forEach((topic, tags) -> filters.put(topic, new FilterExpression(tags)));
+            return Fixture.PROVIDER
+                    .newPushConsumerBuilder()
+                    .setClientConfiguration(ClientConfiguration.newBuilder()
+                            .setEndpoints(site.grpcEndpoints())
+                            .enableSsl(false)
+                            .setRequestTimeout(Duration.ofMillis(Site.TIMEOUT_MS))
+                            .build())
+                    .setConsumerGroup(member.group().name())
+                    .setConsumptionThreadCount(THREADS)
+                    .setSubscriptionExpressions(filters)
+                    .setMessageListener(message -> member.listener().test(Fixture.body(message))
+                            ? org.apache.rocketmq.client.apis.consumer.ConsumeResult.SUCCESS
+                            : org.apache.rocketmq.client.apis.consumer.ConsumeResult.FAILURE)
+                    .build();
+        }
+    },
+    HTTP {
+        @Override
+        AutoCloseable start(Site site, Member member) throws Exception {
+            return new HttpWorker(site.httpAddresses(), member).start();
+        }
+    };
+
+    private static final int THREADS = 2;
+
+    /** Returns when the library's own start has returned. Closing the result shuts the consumer down. */
+    abstract AutoCloseable start(Site site, Member member) throws Exception;
+
+    boolean isRocketMq() {
+        return this == CLASSIC || this == GRPC;
+    }
+}

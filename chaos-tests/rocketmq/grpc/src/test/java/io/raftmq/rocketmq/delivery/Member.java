@@ -1,0 +1,13 @@
+package io.raftmq.rocketmq.delivery;
+
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * One consumer of a group, in terms that every client library has.
+ *
+ * @param subscriptions a tag expression for each topic
+ * @param id the client id, where the library lets an application choose it
+ * @param listener takes a body, and returns whether it was processed
+ */
+record Member(Site.Group group, Map<String, String> subscriptions, String id, Predicate<String> listener) {}

@@ -1,0 +1,144 @@
+package io.raftmq.rocketmq.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.chaos.release.ReleaseBuild;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.grpc.Fixture;
+import io.raftmq.rocketmq.grpc.RealRocketMq;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
+import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
+
+/** RaftMQ or a real RocketMQ. Both are provisioned with the requests that mqadmin sends. */
+final class Site implements AutoCloseable {
+    static final int TIMEOUT_MS = 30_000;
+
+    /** Runs the last release's jars, to show that the suites find its faults. */
+    static final boolean LAST_RELEASE = Boolean.getBoolean("delivery.last-release");
+
+    private static final int QUEUES = 2;
+    private static final AtomicInteger NAMES = new AtomicInteger();
+
+    private final Broker raftMq;
+    private final RaftMqClient nativeClient;
+    private final DefaultMQProducer producer = new DefaultMQProducer("producers");
+    private final String broker;
+
+    /** A declared group. A message is dead-lettered after its first attempt and that many retries, a second apart. */
+    record Group(String name, int retries) {
+        String deadLetters() {
+            return "%DLQ%" + name;
+        }
+    }
+
+    /** @param raftMq null for a running {@link RealRocketMq} */
+    Site(Broker raftMq) throws Exception {
+        this.raftMq = raftMq;
+        nativeClient = isRaftMq() ? RaftMqClient.connect(raftMq.bootstrap()) : null;
+        producer.setNamesrvAddr(nameServers());
+        producer.setSendMsgTimeout(TIMEOUT_MS);
+        producer.setMqClientApiTimeout(TIMEOUT_MS);
+        producer.start();
+        broker = api().getBrokerClusterInfo(TIMEOUT_MS)
+                .getBrokerAddrTable()
+                .values()
+                .iterator()
+                .next()
+                .selectBrokerAddr();
+    }
+
+    static Broker startRaftMq(String name) throws Exception {
+        int nodes = Integer.getInteger("rocketmq.nodes", 3);
+        return LAST_RELEASE
+                ? Broker.startRelease(ReleaseBuild.root().resolve("deploy"), name + "-release", nodes)
+                : Broker.start(name, nodes);
+    }
+
+    static String name(String prefix) {
+        return prefix + "-" + NAMES.incrementAndGet();
+    }
+
+    boolean isRaftMq() {
+        return raftMq != null;
+    }
+
+    String nameServers() {
+        return isRaftMq() ? raftMq.nameServers() : RealRocketMq.NAME_SERVER;
+    }
+
+    String grpcEndpoints() {
+        return isRaftMq() ? String.join(";", raftMq.values("grpc")) : RealRocketMq.PROXY;
+    }
+
+    List<String> httpAddresses() {
+        return raftMq.values("http");
+    }
+
+    RaftMqClient nativeClient() {
+        return nativeClient;
+    }
+
+    String createTopic(String topic) throws Exception {
+        api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS);
+        awaitRoute(topic);
+        return topic;
+    }
+
+    void awaitRoute(String topic) throws Exception {
+        Fixture.await("a route to " + topic, () -> {
+            try {
+                return api().getTopicRouteInfoFromNameServer(topic, TIMEOUT_MS) != null;
+            } catch (MQClientException notYet) {
+                return false;
+            }
+        });
+    }
+
+    void deleteTopic(String topic) throws Exception {
+        api().deleteTopicInBroker(broker, topic, TIMEOUT_MS);
+    }
+
+    Group declare(String name, int retries) throws Exception {
+        SubscriptionGroupConfig config = new SubscriptionGroupConfig();
+        config.setGroupName(name);
+        config.setRetryMaxTimes(retries);
+        config.getGroupRetryPolicy().setType(GroupRetryPolicyType.EXPONENTIAL);
+        config.getGroupRetryPolicy().setExponentialRetryPolicy(new ExponentialRetryPolicy(1_000, 1_000, 1));
+        api().createSubscriptionGroup(broker, config, TIMEOUT_MS);
+        return new Group(name, retries);
+    }
+
+    List<String> members(Group group) throws Exception {
+        return api().getConsumerIdListByGroup(broker, group.name(), TIMEOUT_MS);
+    }
+
+    void rewind(Group group, String topic) throws Exception {
+        api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS);
+    }
+
+    void send(String topic, String tag, String body) throws Exception {
+        producer.send(new Message(topic, tag, body.getBytes(UTF_8)));
+    }
+
+    @SuppressWarnings("deprecation")
+    private MQClientAPIImpl api() {
+        return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+    }
+
+    @Override
+    public void close() {
+        producer.shutdown();
+        if (isRaftMq()) {
+            nativeClient.close();
+        }
+    }
+}
