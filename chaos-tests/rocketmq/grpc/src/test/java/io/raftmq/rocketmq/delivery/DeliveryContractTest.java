@@ -189,7 +189,9 @@ class DeliveryContractTest {
         Site.Group strict = site.declare((Site.name("strict") + "x".repeat(longest)).substring(0, longest), 1);
         start(library, strict, topic, "*", this::failHardOnes);
         List<String> hard = send(topic, "hard");
-        site.awaitRoute(strict.deadLetters());
+        if (!site.isRaftMq() || library == Library.CLASSIC) {
+            site.awaitRoute(strict.deadLetters());
+        }
         start(library, group, strict.deadLetters(), "*", processed::add);
         expect(library == Library.NATIVE ? send(topic, "hard") : hard); // a native group starts at the end
     }
@@ -220,6 +222,22 @@ class DeliveryContractTest {
         List<String> sent = send(topic, "paid");
         sent.addAll(send(topic, "paid"));
         expect(sent);
+    }
+
+    @ParameterizedTest
+    @MethodSource("rocketMqLibraries")
+    void deadLettersCanBeConsumedWithTheOtherLibrary(Library library) throws Exception {
+        Site.Group strict = site.declare(Site.name("strict"), 1);
+        start(library, strict, topic, "*", this::failHardOnes);
+        List<String> hard = send(topic, "hard");
+        site.awaitRoute(strict.deadLetters());
+        start(
+                library == Library.GRPC ? Library.CLASSIC : Library.GRPC,
+                group,
+                strict.deadLetters(),
+                "*",
+                processed::add);
+        expect(hard);
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
@@ -31,7 +32,7 @@ final class Site implements AutoCloseable {
     private final Broker raftMq;
     private final RaftMqClient nativeClient;
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
-    private final String broker;
+    private final List<String> brokers;
 
     /** A declared group. A message is dead-lettered after its first attempt and that many retries, a second apart. */
     record Group(String name, int retries) {
@@ -48,12 +49,9 @@ final class Site implements AutoCloseable {
         producer.setSendMsgTimeout(TIMEOUT_MS);
         producer.setMqClientApiTimeout(TIMEOUT_MS);
         producer.start();
-        broker = api().getBrokerClusterInfo(TIMEOUT_MS)
-                .getBrokerAddrTable()
-                .values()
-                .iterator()
-                .next()
-                .selectBrokerAddr();
+        brokers = api().getBrokerClusterInfo(TIMEOUT_MS).getBrokerAddrTable().values().stream()
+                .map(BrokerData::selectBrokerAddr)
+                .toList();
     }
 
     static Broker startRaftMq(String name) throws Exception {
@@ -87,8 +85,11 @@ final class Site implements AutoCloseable {
         return nativeClient;
     }
 
-    String createTopic(String topic) throws Exception {
-        api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS);
+    /** One at a time, because a burst of elections would stall the other tests on this cluster. */
+    synchronized String createTopic(String topic) throws Exception {
+        for (String broker : brokers) {
+            api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS);
+        }
         awaitRoute(topic);
         return topic;
     }
@@ -104,7 +105,9 @@ final class Site implements AutoCloseable {
     }
 
     void deleteTopic(String topic) throws Exception {
-        api().deleteTopicInBroker(broker, topic, TIMEOUT_MS);
+        for (String broker : brokers) {
+            api().deleteTopicInBroker(broker, topic, TIMEOUT_MS);
+        }
     }
 
     Group declare(String name, int retries) throws Exception {
@@ -113,16 +116,20 @@ final class Site implements AutoCloseable {
         config.setRetryMaxTimes(retries);
         config.getGroupRetryPolicy().setType(GroupRetryPolicyType.EXPONENTIAL);
         config.getGroupRetryPolicy().setExponentialRetryPolicy(new ExponentialRetryPolicy(1_000, 1_000, 1));
-        api().createSubscriptionGroup(broker, config, TIMEOUT_MS);
+        for (String broker : brokers) {
+            api().createSubscriptionGroup(broker, config, TIMEOUT_MS);
+        }
         return new Group(name, retries);
     }
 
     List<String> members(Group group) throws Exception {
-        return api().getConsumerIdListByGroup(broker, group.name(), TIMEOUT_MS);
+        return api().getConsumerIdListByGroup(brokers.get(0), group.name(), TIMEOUT_MS);
     }
 
     void rewind(Group group, String topic) throws Exception {
-        api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS);
+        for (String broker : brokers) {
+            api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS);
+        }
     }
 
     void send(String topic, String tag, String body) throws Exception {

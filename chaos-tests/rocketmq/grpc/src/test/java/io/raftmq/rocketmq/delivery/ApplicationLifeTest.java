@@ -1,0 +1,81 @@
+package io.raftmq.rocketmq.delivery;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import io.raftmq.rocketmq.Broker;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** An {@link Application} for each client library, on three nodes whose leaders are killed. */
+@Tag("faults")
+@Isolated
+class ApplicationLifeTest {
+    private static final int KILLS = 2;
+
+    private final long seed = Long.getLong("chaos.seed", 1);
+    private final Random random = new Random(seed);
+
+    /** No consumer starts while a node is down: the classic client's start() returns even if no node has heard of it. */
+    private final ReadWriteLock allNodesUp = new ReentrantReadWriteLock();
+
+    @Test
+    @Timeout(600)
+    void everyWantedMessageIsProcessedOrRightlyDeadLetteredAndTheLedgerAgrees() throws Exception {
+        List<Library> libraries = new ArrayList<>(List.of(Library.values()));
+        Collections.shuffle(libraries, random);
+        Semaphore events = new Semaphore(0);
+        List<FutureTask<?>> lives = new ArrayList<>();
+        try (Broker broker = Site.startRaftMq("life");
+                Site site = new Site(broker)) {
+            for (int i = 0; i < libraries.size(); i++) {
+                Application application = new Application(
+                        site,
+                        libraries.get(i),
+                        libraries.get((i + 1) % libraries.size()),
+                        random.nextLong(),
+                        allNodesUp.readLock());
+                lives.add(new FutureTask<>(() -> {
+                    try (application) {
+                        application.live(events::release);
+                    }
+                    return null;
+                }));
+            }
+            lives.forEach(life -> new Thread(life).start());
+
+            int kills = 0;
+            int eventsPerKill = 5 + random.nextInt(8);
+            while (kills < KILLS && !lives.stream().allMatch(FutureTask::isDone)) {
+                if (events.tryAcquire(eventsPerKill, 1, TimeUnit.SECONDS)) {
+                    int metadataLeader =
+                            site.nativeClient().admin().describeCluster().metaLeader();
+                    restart(broker, kills++ == 0 ? metadataLeader : metadataLeader % 3 + 1);
+                }
+            }
+            assertAll("seed " + seed, lives.stream().map(life -> life::get));
+        }
+    }
+
+    private void restart(Broker broker, int node) {
+        allNodesUp.writeLock().lock();
+        try {
+            System.out.println(Instant.now() + " killing node " + node);
+            broker.cluster("kill", "" + node);
+            broker.cluster("restart", "" + node);
+        } finally {
+            allNodesUp.writeLock().unlock();
+        }
+    }
+}
