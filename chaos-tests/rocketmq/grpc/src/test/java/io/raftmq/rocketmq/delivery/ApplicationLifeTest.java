@@ -39,6 +39,7 @@ class ApplicationLifeTest {
         List<FutureTask<?>> lives = new ArrayList<>();
         try (Broker broker = Site.startRaftMq("life");
                 Site site = new Site(broker)) {
+            int metadataLeader = site.nativeClient().admin().describeCluster().metaLeader();
             for (int i = 0; i < libraries.size(); i++) {
                 Application application = new Application(
                         site,
@@ -59,9 +60,7 @@ class ApplicationLifeTest {
             int eventsPerKill = 5 + random.nextInt(8);
             while (kills < KILLS && !lives.stream().allMatch(FutureTask::isDone)) {
                 if (events.tryAcquire(eventsPerKill, 1, TimeUnit.SECONDS)) {
-                    int metadataLeader =
-                            site.nativeClient().admin().describeCluster().metaLeader();
-                    restart(broker, kills++ == 0 ? metadataLeader : metadataLeader % 3 + 1);
+                    restart(broker, (metadataLeader - 1 + kills++) % 3 + 1);
                 }
             }
             assertAll("seed " + seed, lives.stream().map(life -> life::get));
