@@ -24,6 +24,7 @@ final class HttpPort implements AutoCloseable {
     /** @param waitsFor why the node is not ready while it has nothing to show */
     HttpPort(BrokerConfig config, Access access, Supplier<String> waitsFor) throws IOException {
         this.config = config;
+        router.setComplete(false);
         monitoring = new MonitoringRoutes(router, waitsFor);
         server = new WebServer(config, access, router);
     }
@@ -46,6 +47,7 @@ final class HttpPort implements AutoCloseable {
                 view.stats(),
                 config.nodeId(),
                 () -> view.meta().leader().isPresent());
+        router.setComplete(true);
     }
 
     Router router() {

@@ -85,6 +85,7 @@ class AdminHttpTest {
                 }
             });
             assertThat(get(port, "/health/live").statusCode()).isEqualTo(200);
+            assertThat(get(port, "/api/v1/topics").statusCode()).isEqualTo(503);
         } finally {
             starter.shutdownNow();
         }

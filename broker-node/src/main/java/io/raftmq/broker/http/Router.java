@@ -64,6 +64,12 @@ public final class Router {
 
     private volatile List<Entry> entries = List.of();
     private volatile @Nullable ErrorPages errorPages;
+    private volatile boolean complete = true;
+
+    /** While routes are still to be added, a request without a route gets a 503, which clients repeat. */
+    public void setComplete(boolean complete) {
+        this.complete = complete;
+    }
 
     public void get(String pattern, Need need, Handler handler) {
         add("GET", pattern, need, handler);
@@ -108,9 +114,10 @@ public final class Router {
         return errorPages;
     }
 
-    /** @throws HttpError 400, 404 or 405 */
+    /** @throws HttpError 400, 404, 405 or 503 */
     Match find(String method, String rawPath) {
         List<String> path = split(rawPath).stream().map(Router::decode).toList();
+        boolean wasComplete = complete;
         Set<String> allowed = new TreeSet<>();
         for (Entry entry : entries) {
             Map<String, String> parameters = entry.match(path);
@@ -120,6 +127,9 @@ public final class Router {
                 }
                 allowed.add(entry.route().method());
             }
+        }
+        if (!wasComplete) {
+            throw new HttpError(503, "NOT_READY", "the node is starting");
         }
         if (allowed.isEmpty()) {
             throw HttpError.notFound("nothing is served at this path");
