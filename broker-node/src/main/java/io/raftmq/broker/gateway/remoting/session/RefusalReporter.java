@@ -56,7 +56,9 @@ public final class RefusalReporter {
         boolean noOffsetYet = request.code() == QUERY_CONSUMER_OFFSET
                 && cause instanceof RefusedException refused
                 && refused.code() == ResponseCode.QUERY_NOT_FOUND;
-        if (what == null || noOffsetYet) {
+        // A client that shuts down leaves its long polls behind. Its last one-way requests still matter.
+        boolean abandoned = !request.isOneWay() && !exchange.connection().isOpen();
+        if (what == null || noOffsetYet || abandoned) {
             return;
         }
         String group = exchange.group().isEmpty()
