@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -237,6 +238,11 @@ class DiskSpaceTest {
     private long createLedByNode1(String topic) throws Exception {
         long uid = admin.createTopic(topic, 1, TopicSettings.defaults()).uid();
         admin.movePartition(new TopicPartition(topic, 0), List.of(1, 2, 3));
+        Nodes.await(
+                "all nodes know " + topic,
+                () -> IntStream.of(1, 2, 3)
+                        .allMatch(
+                                id -> cluster.node(id).api().image().topic(uid).isPresent()));
         admin.transferLeader(new TopicPartition(topic, 0), 1);
         Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
         return uid;

@@ -12,12 +12,12 @@ import java.util.zip.ZipOutputStream;
 final class Archive {
     private Archive() {}
 
-    /** Adds the files below {@code directory}, except locks and RocksDB's text logs, under the directory's own name. */
+    /** Adds the files below {@code directory}, except locks, the reserve and RocksDB's text logs, under the directory's own name. */
     static void add(Path directory, ZipOutputStream zip) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 String name = file.getFileName().toString();
-                if (!name.equalsIgnoreCase("LOCK") && !name.startsWith("LOG")) {
+                if (!name.equalsIgnoreCase("LOCK") && !name.startsWith("LOG") && !name.equals("reserve")) {
                     zip.putNextEntry(new ZipEntry(directory.getFileName() + "/" + directory.relativize(file)));
                     Files.copy(file, zip);
                 }

@@ -55,7 +55,7 @@ final class ConfigCalls {
                         refusal.code(),
                         false,
                         false,
-                        refusal.getMessage() + ". disk.full.policy needs release 0.3.0: upgrade all nodes first")
+                        "a node runs a release that lacks disk.full.policy: upgrade all nodes to 0.3.0 first. Nothing was changed")
                 : refusal;
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ConfigCallsTest {
     @Test
     void onlyASettingThatIsNewerThanTheNodeGetsTheUpgradeHint() {
-        assertThat(refusal("disk.full.policy")).hasMessageContainingAll("node 2", "upgrade all nodes");
+        assertThat(refusal("disk.full.policy")).hasMessageContaining("upgrade all nodes");
         assertThat(refusal("disk.ful.policy")).hasMessageNotContaining("upgrade");
     }
 
