@@ -233,6 +233,22 @@ class LeaseConsumerTest {
     }
 
     @Test
+    void whatNoWorkerComesForIsDroppedWithoutAnotherReceive() throws Exception {
+        String paid = "'topic': '" + topic + "', 'filter': 'paid', 'wait': '0s'";
+        ok("/groups/" + group + "/receive", paid);
+        for (String tag : List.of("unwanted", "paid")) {
+            send("'body': '" + tag + "', 'tag': '" + tag + "'");
+        }
+        RestClient.Reply got = receive(group, "'topic': '" + topic + "', 'filter': 'paid', 'max': 10");
+
+        assertThat(got.json().path("messages").findValuesAsText("body")).containsExactly("paid");
+        assertThat(ack(got.text("/messages/0/receipt"))).isEqualTo(200);
+        Nodes.await(
+                "no lag",
+                () -> client.admin().groupProgress(group, topic).get(0).lag() == 0);
+    }
+
+    @Test
     void aQuotaDoesNotLookLikeAnEmptyQueue() throws Exception {
         client.admin().setQuota(new Quota(Quota.Kind.TOPIC, topic, 0, 0, 0, 1));
         awaitImages(image -> !image.quotas().isEmpty());

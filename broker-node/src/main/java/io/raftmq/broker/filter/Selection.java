@@ -16,6 +16,11 @@ public record Selection(Filter own, List<Filter> awaited, List<Filter> retired) 
         return new Selection(own, List.of(), List.of());
     }
 
+    /** Keeps all that the member does not want, as if for a retired filter. */
+    public Selection keepingAll() {
+        return new Selection(own, awaited, List.of(Filter.ALL));
+    }
+
     /** Matches the messages at which a member that reads by offset has to stop. */
     public Filter stops() {
         return new Filter() {

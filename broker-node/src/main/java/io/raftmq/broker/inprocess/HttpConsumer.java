@@ -37,6 +37,9 @@ final class HttpConsumer {
     private static final int GRACE_MS = 5_000;
     private static final int CHECK_CLIENT_MS = 250;
 
+    /** A worker cannot announce its filter before its first receive. */
+    private static final int KEEP_UNMATCHED_MS = 5_000;
+
     private final EventLoop loop;
     private final Workers workers;
     private final Map<String, String> filters;
@@ -55,7 +58,7 @@ final class HttpConsumer {
         this.consumer = new LeaseConsumer(
                 new HttpCaller(shared, identity, loop, () -> !closed),
                 options.group(),
-                new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true));
+                new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true, KEEP_UNMATCHED_MS));
         this.ticks = loop.scheduleWithFixedDelay(consumer::tick, 1, 1, TimeUnit.SECONDS);
     }
 

@@ -184,7 +184,12 @@ final class ReceiveDecider {
         passGap(group, from, time);
         FreshPlan fresh = new FreshPlan(
                 from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
-        fresh.sift(sifting, sifting != null && hasRoomForRetired(group, sifting, time));
+        fresh.sift(
+                sifting,
+                sifting != null
+                        && (request.getKeepUnmatched()
+                                ? isFilledBelow(group, KEEP_RETIRED_PERCENT)
+                                : hasRoomForRetired(group, sifting, time)));
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && budget.isSpent()) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.request.consume;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Screen;
+import io.raftmq.broker.filter.Selection;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
@@ -124,7 +125,7 @@ final class ReceivePoll implements Poll {
             return Attempt.WAITING;
         }
         FilterScreens known = sifts()
-                ? leader.screens().of(request.getGroup(), resolved.selection(), resolved.version(), leader.leader())
+                ? leader.screens().of(request.getGroup(), selection(), resolved.version(), leader.leader())
                 : null;
         Failure unreadable = known == null ? null : known.takeFailure();
         if (unreadable != null) {
@@ -166,6 +167,10 @@ final class ReceivePoll implements Poll {
         }
         answer(leader, received);
         return Attempt.ANSWERED;
+    }
+
+    private Selection selection() {
+        return request.getKeepUnmatched() ? resolved.selection().keepingAll() : resolved.selection();
     }
 
     private boolean sifts() {

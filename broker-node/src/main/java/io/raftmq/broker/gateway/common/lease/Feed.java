@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * wait for them. A watch leases nothing, so it may outlast the receive that began it. Owned by the client's event loop.
  */
 final class Feed {
+    /** A poll that keeps unmatched messages must not outlast the time for that by much. */
+    static final int KEEPING_WAIT_MS = 1_000;
+
     private static final int WATCH_MS = 10_000;
     private static final int RETRY_MS = 200;
     private static final int RESTART_MS = 5_000;
@@ -44,6 +47,7 @@ final class Feed {
     private final Set<Receive> waiting = new LinkedHashSet<>();
     private final Map<Integer, Stripe> stripes = new HashMap<>();
     private CompletableFuture<Boolean> started = CompletableFuture.completedFuture(false);
+    private boolean hasKept;
     private long restartAtMs = Long.MIN_VALUE;
 
     /** @param topic the client's name for what it reads there */
@@ -64,7 +68,10 @@ final class Feed {
     }
 
     ReceiveRequest.Builder request(long version, Source source) {
+        boolean keep = membership.keepsUnmatched();
+        hasKept |= keep;
         return start.request()
+                .setKeepUnmatched(keep)
                 .setGroup(membership.group())
                 .setTopicUid(source.topicUid())
                 .setPartition(source.partition())
@@ -108,6 +115,12 @@ final class Feed {
     }
 
     void tick() {
+        if (hasKept && !membership.keepsUnmatched()) {
+            // A watch drops what nobody has come for, even if no receive follows.
+            hasKept = false;
+            var unused = FanOut.each(stripe(Demand.ALL).parts, client.loop(), this::startIn)
+                    .thenAccept(results -> hasKept |= results.contains(false));
+        }
         if (start.from() == StartFrom.START_LATEST && client.nowMs() >= restartAtMs) {
             var unused = startGroup();
         }
@@ -161,7 +174,7 @@ final class Feed {
         ReceiveRequest watch = like.toBuilder()
                 .setWatch(true)
                 .setMaxMessages(0)
-                .setMaxWaitMs(WATCH_MS)
+                .setMaxWaitMs(like.getKeepUnmatched() ? KEEPING_WAIT_MS : WATCH_MS)
                 .build();
         var unused = client.later(delayMs, () -> {
             var ignored = client.poll(

@@ -6,6 +6,7 @@ import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -58,6 +59,7 @@ final class Membership {
     private boolean joined;
     private boolean needsAttempts;
     private long nextAtMs = Long.MIN_VALUE;
+    private long keepUntilMs = Long.MIN_VALUE;
     private int queued;
 
     Membership(LeaseClient client, String group, Profile profile) {
@@ -101,6 +103,11 @@ final class Membership {
         }
         ConsumerGroup known = client.image().groups().get(group);
         return known == null || (isShared(known) && !known.subscriptions().containsKey(subscribed(topic))) ? 0 : -1;
+    }
+
+    /** See {@link Profile#keepUnmatchedMs}. */
+    boolean keepsUnmatched() {
+        return profile.keepUnmatchedMs() > 0 && client.nowMs() < keepUntilMs;
     }
 
     /** Completes when the group has these subscriptions. */
@@ -233,6 +240,8 @@ final class Membership {
         needsAttempts |=
                 profile.newGroupAttempts() > 0 && client.image().group(group).isEmpty();
         String member = nameFor(subscriptions);
+        boolean newFilter =
+                membersMayDiffer() && pending.stream().anyMatch(topic -> !FilterSyntax.ALL.equals(wanted.get(topic)));
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
                 .setGroup(group)
                 .setMember(member)
@@ -250,6 +259,9 @@ final class Membership {
                     String former = member.equals(name) ? null : name;
                     name = member;
                     joined = true;
+                    if (newFilter) {
+                        keepUntilMs = client.nowMs() + profile.keepUnmatchedMs();
+                    }
                     pending.removeIf(topic -> Objects.equals(wanted.get(topic), subscriptions.get(subscribed(topic))));
                     nextAtMs = client.nowMs() + response.header().getSessionMs() / 4;
                     return unsubscribe(former)

@@ -36,7 +36,7 @@ public final class GroupMember implements Client.Role {
         this.consumer = new LeaseConsumer(
                 client,
                 group,
-                new Profile(start, LeaseTerms.TERMS_NO_RETRY_DELAY, MAX_BYTES, ROCKETMQ_ATTEMPTS, false));
+                new Profile(start, LeaseTerms.TERMS_NO_RETRY_DELAY, MAX_BYTES, ROCKETMQ_ATTEMPTS, false, 0));
         client.showGroup(group);
     }
 
