@@ -20,6 +20,11 @@ public interface Filter {
         }
     };
 
+    /** Whether it matches all that the other matches; true is certain. */
+    default boolean covers(Filter other) {
+        return equals(ALL) || equals(other);
+    }
+
     /** Whether the message passes. */
     boolean matches(Properties message);
 

@@ -81,6 +81,20 @@ final class SqlFilter implements Filter {
         return condition.mayBeTrue(tagSummary);
     }
 
+    /** Recognizes an added OR and a removed AND. */
+    @Override
+    public boolean covers(Filter other) {
+        return other instanceof SqlFilter filter
+                && (parts("OR").containsAll(filter.parts("OR"))
+                        || filter.parts("AND").containsAll(parts("AND")));
+    }
+
+    private Set<Object> parts(String operator) {
+        return normalForm instanceof Unordered form && form.operator().equals(operator)
+                ? form.parts()
+                : Set.of(normalForm);
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof SqlFilter filter && (filter == this || normalForm.equals(filter.normalForm));

@@ -73,6 +73,11 @@ final class TagFilter implements Filter {
     }
 
     @Override
+    public boolean covers(Filter other) {
+        return other instanceof TagFilter filter && tags.containsAll(filter.tags);
+    }
+
+    @Override
     public boolean equals(Object other) {
         return other instanceof TagFilter filter && tags.equals(filter.tags);
     }

@@ -33,6 +33,13 @@ class FilterSpellingTest {
                 .hasSize(equal ? 1 : 2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"*, a", "a || b, b", "sql: a=1 OR b=1, sql: b=1", "sql: a=1, sql: b=1 AND a=1"})
+    void aWiderFilterCoversANarrowerOne(String wider, String narrower) {
+        assertThat(FilterCache.get(wider).covers(FilterCache.get(narrower))).isTrue();
+        assertThat(FilterCache.get(narrower).covers(FilterCache.get(wider))).isFalse();
+    }
+
     @Test
     void emptyTagsOfRocketMqClientsAreDropped() {
         assertThat(RocketMqFilters.ofTags("||shipped|| ||paid||")).isEqualTo("paid || shipped");

@@ -15,7 +15,7 @@ public final class ConsumeHandlers {
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
         PushGroups pushGroups = new PushGroups(System::nanoTime);
-        Cohorts cohorts = new Cohorts();
+        Cohorts cohorts = new Cohorts(System::nanoTime);
         context.clients().onGroupChange(group -> {
             cohorts.changed(group, context.clients().members(group));
             pushGroups.changed(group, context.clients().members(group));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,13 +117,33 @@ final class Subscriptions {
     /** The selectors of the members that divide queues, by native topic name. */
     Map<String, Set<Selector>> inUse(String group) {
         Map<String, Set<Selector>> byTopic = new TreeMap<>();
-        holdersByTopic(sharing(group))
+        holdersByTopic(sharing(members.apply(group)))
                 .forEach((topic, holders) -> byTopic.put(TopicNames.toNative(topic), holders.keySet()));
         return byTopic;
     }
 
-    private List<Member> sharing(String group) {
-        return members.apply(group).stream()
+    /** By member, the topics for which it lacks the one filter that covers all others. */
+    static Map<String, Set<String>> narrower(List<Member> members) {
+        Map<String, Set<String>> narrower = new HashMap<>();
+        holdersByTopic(sharing(members)).forEach((topic, holders) -> {
+            Selector widest = holders.keySet().stream()
+                    .filter(one ->
+                            holders.keySet().stream().map(Selector::filter).allMatch(one.filter()::covers))
+                    .findFirst()
+                    .orElse(null);
+            if (widest != null) {
+                holders.remove(widest);
+                holders.values().stream()
+                        .flatMap(List::stream)
+                        .forEach(id -> narrower.computeIfAbsent(id, key -> new HashSet<>())
+                                .add(topic));
+            }
+        });
+        return narrower;
+    }
+
+    private static List<Member> sharing(List<Member> members) {
+        return members.stream()
                 .filter(member -> !member.consumer().getBroadcast())
                 .toList();
     }
@@ -166,7 +187,7 @@ final class Subscriptions {
     }
 
     private SortedMap<String, Conflict> find(String group, Map<String, Conflict> known) {
-        List<Member> sharing = sharing(group);
+        List<Member> sharing = sharing(members.apply(group));
         SortedMap<String, Conflict> found = new TreeMap<>();
         int logged = 0;
         for (var entry :

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {
@@ -32,6 +33,7 @@ class SubscriptionsTest {
                         .setChangedMs(members.size())
                         .build(),
                 GatewayConsumer.newBuilder()
+                        .setConsumeType("CONSUME_PASSIVELY")
                         .addSubscriptions(GatewaySubscription.newBuilder()
                                 .setTopic(topic)
                                 .setType("TAG")
@@ -103,6 +105,26 @@ class SubscriptionsTest {
         assertThat(verdict(next, "a")).isEqualTo(Verdict.DELIVER);
         assertThat(verdict(next, "b")).isEqualTo(Verdict.STOP);
         assertThat(verdict(next, "c")).isEqualTo(Verdict.SKIP);
+    }
+
+    @Test
+    void theWidestFilterTakesOverWhenADifferenceLasts() {
+        AtomicLong nanos = new AtomicLong();
+        Cohorts cohorts = new Cohorts(nanos::get);
+        join("old-1", "t", "a");
+        join("old-2", "t", "a");
+        join("canary", "t", "a || b");
+        cohorts.changed("g", members);
+        assertThat(cohorts.peers("g", "canary")).isEmpty();
+
+        nanos.addAndGet(Cohorts.WIDEST_AFTER.toNanos());
+        assertThat(cohorts.peers("g", "canary")).contains(List.of("canary"));
+        assertThat(cohorts.standsBy("g", "canary", "t")).isFalse();
+        assertThat(cohorts.standsBy("g", "old-1", "t")).isTrue();
+
+        join("unrelated", "t", "c");
+        cohorts.changed("g", members);
+        assertThat(cohorts.standsBy("g", "old-1", "t")).isFalse();
     }
 
     @Test
