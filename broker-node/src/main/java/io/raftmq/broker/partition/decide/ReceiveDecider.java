@@ -218,7 +218,12 @@ final class ReceiveDecider {
         if (sifting != null && sifting.hasOthers()) {
             return spills.due(group, time, Integer.MAX_VALUE); // any number of them may be for other members
         }
-        return newToo ? spills.dueShare(group, time, messages) : spills.due(group, time, messages);
+        List<Run> due = newToo ? spills.dueShare(group, time, messages) : spills.due(group, time, messages);
+        boolean mayBeUnwanted = sifting != null
+                && !due.isEmpty()
+                && due.get(0).attempt() == 0
+                && due.get(0).first() < sifting.checkedFrom();
+        return mayBeUnwanted ? spills.due(group, time, Integer.MAX_VALUE) : due;
     }
 
     private boolean hasRoomForRetired(ConsumerGroup group, Sifting sifting, long time) {
