@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The half messages and timers of RocketMQ clients belong to the user who sent them. */
+/** The half messages, timers and requests of RocketMQ clients belong to the user who sent them. */
 @Tag("cluster")
 class GatewayOwnersTest {
     private static final String HALF = "TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002";
@@ -61,6 +65,51 @@ class GatewayOwnersTest {
         }
     }
 
+    @Test
+    void aUserWhoCopiesARequestOnAnotherNodeDoesNotGetItsReply(@TempDir Path dir) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 2, GuardedGateway.settings(dir, List.of(GuardedGateway.KEY)));
+                RaftMqClient root = RaftMqClient.connect(
+                        ClientOptions.builder("127.0.0.1:" + cluster.node(1).clientPort())
+                                .credentials(ClusterKey.USER, GuardedGateway.KEY.toCharArray())
+                                .build())) {
+            Nodes.await(
+                    "signing secrets",
+                    () -> root.admin().describeCluster().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
+            root.admin().createTopic("orders", 1, TopicSettings.defaults());
+            for (String user : List.of("alice", "bob")) {
+                root.admin()
+                        .createUser(
+                                new User(user, true, User.Grants.NONE),
+                                GuardedGateway.PASSWORD,
+                                RemotingProbe.secretOf(user).toCharArray());
+            }
+            try (RemotingProbe alice =
+                            new RemotingProbe(cluster.node(2).rocketMq().brokerAddress(), "alice");
+                    RemotingProbe bob =
+                            new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), "bob")) {
+                String ids = "REPLY_TO_CLIENT\u0001host@DEFAULT\u0002CORRELATION_ID\u0001c1";
+                Command reply = Command.request(
+                                325,
+                                Map.of("a", "shop", "b", "DefaultCluster_REPLY_TOPIC", "e", "0", "g", "1", "i", ids))
+                        .withBody(new byte[1]);
+                heartbeat(alice);
+                heartbeat(bob);
+                send(alice, ids);
+                Nodes.await("node 1 knows both users, and passes the reply on", () -> {
+                    bob.ask(reply);
+                    heartbeat(alice);
+                    return !alice.pushed.isEmpty();
+                });
+                heartbeat(bob);
+                bob.pushed.clear();
+
+                send(bob, ids);
+                assertThat(bob.ask(reply).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
+                assertThat(bob.pushed).isEmpty();
+            }
+        }
+    }
+
     private static Command send(RemotingProbe probe, String properties) throws Exception {
         Command request = Command.request(310, Map.of("a", "shop", "b", "orders", "e", "0", "g", "1", "i", properties))
                 .withBody(new byte[1]);
@@ -73,11 +122,16 @@ class GatewayOwnersTest {
         return response[0];
     }
 
-    /** Sends a heartbeat as a producer of the group, with the same client id for all users, and returns the ids in all checks so far. */
-    private static List<String> checks(RemotingProbe probe) throws Exception {
+    /** As a producer of the group, with the same client id for all users. */
+    private static void heartbeat(RemotingProbe probe) throws Exception {
         String body = "{\"clientID\":\"host@DEFAULT\",\"producerDataSet\":[{\"groupName\":\"shop\"}]}";
         Command response = probe.ask(Command.request(34, Map.of()).withBody(body.getBytes(StandardCharsets.UTF_8)));
         assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    /** The ids in all checks so far. */
+    private static List<String> checks(RemotingProbe probe) throws Exception {
+        heartbeat(probe);
         return probe.pushed.stream().map(check -> check.text("msgId")).toList();
     }
 }

@@ -111,6 +111,9 @@ public final class ClientRelay {
                         .distinct()
                         .sorted(Comparator.comparingInt(node -> isHere(node) ? 0 : nodes.isServing(node) ? 1 : 2))
                         .toList();
+        if (!haveOneUser(all)) {
+            return replyAmongUsers(all, asked, correlationId, reply);
+        }
         CompletableFuture<Boolean> sent = CompletableFuture.completedFuture(false);
         for (int node : asked) {
             GatewayRelayRequest.Builder to =
@@ -118,10 +121,37 @@ public final class ClientRelay {
             sent = sent.thenCompose(done ->
                     done ? CompletableFuture.completedFuture(true) : written(send(node, to, reply, Duration.ZERO)));
         }
-        boolean oneUser =
-                all.stream().map(each -> each.client().getUser()).distinct().count() == 1;
-        return sent.thenCompose(
-                done -> done || !oneUser ? CompletableFuture.completedFuture(done) : sendToEach(all, reply));
+        return sent.thenCompose(done -> done ? CompletableFuture.completedFuture(true) : sendToEach(all, reply));
+    }
+
+    /** A reader of the request can copy its ids into a request to another node. Nobody gets a reply that two users claim. */
+    private CompletableFuture<Boolean> replyAmongUsers(
+            List<Registration> all, List<Integer> asked, String correlationId, Command reply) {
+        return Futures.all(asked.stream()
+                        .filter(node -> isHere(node) || nodes.isServing(node))
+                        .map(node -> requester(node, all.get(0).client().getId(), correlationId)
+                                .thenApply(number -> all.stream()
+                                        .filter(each -> each.node() == node
+                                                && each.client().getConnection() == number)
+                                        .toList()))
+                        .toList())
+                .thenApply(byNode -> byNode.stream().flatMap(List::stream).toList())
+                .thenCompose(claims ->
+                        haveOneUser(claims) ? sendToEach(claims, reply) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Long> requester(int node, String clientId, String correlationId) {
+        if (isHere(node)) {
+            return CompletableFuture.completedFuture(requesters.find(clientId, correlationId));
+        }
+        GatewayRelayRequest.Builder query =
+                GatewayRelayRequest.newBuilder().setClientId(clientId).setCorrelationId(correlationId);
+        return peers.call(node, GatewayRequest.newBuilder().setRelay(query).build(), HOP)
+                .thenApply(response -> response.getRelay().getRequester());
+    }
+
+    private static boolean haveOneUser(List<Registration> all) {
+        return all.stream().map(each -> each.client().getUser()).distinct().count() == 1;
     }
 
     /** Applications are told apart by their producer groups. */
@@ -196,6 +226,11 @@ public final class ClientRelay {
     }
 
     private CompletableFuture<GatewayRelayResponse> deliver(GatewayRelayRequest relay) {
+        if (relay.getFrame().isEmpty()) {
+            return CompletableFuture.completedFuture(GatewayRelayResponse.newBuilder()
+                    .setRequester(requesters.find(relay.getClientId(), relay.getCorrelationId()))
+                    .build());
+        }
         Command request = CommandCodec.decode(relay.getFrame().toByteArray());
         ClientConnection connection = find(relay, request);
         if (connection == null) {

@@ -111,7 +111,7 @@ final class ReplyHandler implements CommandHandler {
                         throw new RefusedException(
                                 ResponseCode.SYSTEM_ERROR,
                                 "the reply was not delivered: client " + RefusedException.quote(requester)
-                                        + " is not connected or is not reading");
+                                        + " is not connected or is not reading, or another user has the same id");
                     }
                     return exchange.after(RETRY_MS)
                             .thenCompose(due -> push(exchange, requester, correlationId, reply, deadlineNanos));
