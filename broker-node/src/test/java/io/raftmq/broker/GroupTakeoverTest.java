@@ -241,6 +241,13 @@ class GroupTakeoverTest {
             assertThat(pullUntil(member, "%DLQ%" + name, "body-2")).containsOnly("body-2");
         }
         assertThat(deadLetters()).hasSize(1);
+        try (SimpleConsumer reader = client.simpleConsumer(SimpleConsumerOptions.builder("reader")
+                .subscribe("%DLQ%" + name)
+                .build())) {
+            Nodes.await(
+                    "a native reader gets it too",
+                    () -> !reader.receive(1, LONG, Duration.ofSeconds(1)).isEmpty());
+        }
     }
 
     @Test

@@ -57,6 +57,7 @@ public final class TakeoverService implements AutoCloseable {
         this.ticks = timer.scheduleWithFixedDelay(this::tick, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
     private void tick() {
         MetadataImage image = calls.image();
         if (image.groups() != scanned) {

@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.result.Received;
 import io.raftmq.client.wire.proto.AdoptRequest;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
@@ -142,6 +143,16 @@ class TakeoverTest {
         classic(ClassicAction.CLASSIC_ADVANCE, 5);
 
         assertThat(pull(10)).containsExactly(0L);
+    }
+
+    @Test
+    void aPullConsumersOffsetIsContinuedAndStaysStored() {
+        p.produce(5);
+        p.committed(p.leader.decideCommitOffset(
+                CommitOffsetRequest.newBuilder().setGroup(GROUP).setOffset(2).build(), 0, p.now));
+
+        assertThat(receive(1).get(0).firstOffset()).isEqualTo(2);
+        assertThat(p.machine.groups().committed(GROUP).offset()).isEqualTo(2);
     }
 
     @Test

@@ -31,11 +31,8 @@ final class TakeoverReplay {
         }
         if (record instanceof ToLeases) {
             startCursor(group, at, changes);
-            group.commit(
-                    new CommittedOffset(
-                            CommittedOffset.NONE, 0, group.committedOrNothing().resets(), ""),
-                    at.timeMs(),
-                    changes);
+            // The offset stays, since a pull consumer that found none might start at the end.
+            group.commit(group.committedOrNothing().ownedBy(0), at.timeMs(), changes);
         } else if (record instanceof ToOffsets) {
             endCursor(group, at, changes);
         } else if (record instanceof Enclose r) {

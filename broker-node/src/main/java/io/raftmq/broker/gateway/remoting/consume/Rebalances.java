@@ -109,6 +109,7 @@ final class Rebalances {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
     private void watchTopics() {
         MetadataImage before = seen;
         MetadataImage now = context.node().api().image();
