@@ -112,7 +112,7 @@ class MigrationCutoverTest extends MigrationFixture {
         migrate(ONCE).ok();
         assertThat(migrate("group modern").ok()).contains("for grpc clients, with 4 unfinished messages");
         migrate(runbook("group .*--clients").replace("shipping", "modern")).fails(1, "has moved before");
-        migrate("group modern --clients classic").fails(1, "raftmq group delete modern");
+        migrate("group modern --clients classic").fails(1, "Try --clients grpc");
         List<String> received = new ArrayList<>();
         try (GrpcProbe probe = new GrpcProbe(gateway.node, null).as("admin")) {
             var request = new GrpcRequests("orders", "modern")
