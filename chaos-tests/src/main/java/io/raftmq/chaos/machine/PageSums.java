@@ -25,7 +25,9 @@ public final class PageSums {
         Map<Path, int[]> files = new HashMap<>();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
-                if (Files.getLastModifiedTime(file).toInstant().isAfter(since)) {
+                // The reserve holds no data, so losing it proves nothing.
+                if (!file.endsWith("reserve")
+                        && Files.getLastModifiedTime(file).toInstant().isAfter(since)) {
                     files.put(file, sums(file));
                 }
             }
