@@ -270,6 +270,49 @@ class GroupTakeoverTest {
     }
 
     @Test
+    void aClassicReaderGetsTheDeadLettersOfASharedGroup() throws Exception {
+        fill("never-classic");
+        consumeWithLeases();
+        try (ClassicMember reader = new ClassicMember(cluster.node(1), "a", "classic-reader", "%DLQ%" + name).join()) {
+            assertThat(pullUntil(reader, "%DLQ%" + name, "body-2")).containsOnly("body-2");
+        }
+    }
+
+    @Test
+    void aNativeReaderGetsTheDeadLettersOfAClassicGroup() throws Exception {
+        fill("always-classic");
+        try (ClassicMember member = classic();
+                SimpleConsumer reader = client.simpleConsumer(SimpleConsumerOptions.builder("native-reader")
+                        .subscribe("%DLQ%" + name)
+                        .build())) {
+            sendBack(member, 1, -1);
+            Nodes.await(
+                    "the dead letter arrives",
+                    () -> reader.receive(1, Duration.ofSeconds(5), Duration.ofSeconds(1)).stream()
+                            .anyMatch(message -> message.bodyAsString().equals("body-1")));
+        }
+    }
+
+    @Test
+    void theRetryOfAForwardedMessageReturnsToTheTopicThatItWasReadFrom() throws Exception {
+        fill("forwarded");
+        try (Producer producer = client.producer();
+                ClassicMember member = classic()) {
+            producer.send(Message.builder(name)
+                    .tag("a")
+                    .uniqueId("K")
+                    .property("RETRY_TOPIC", "elsewhere")
+                    .body("body-5")
+                    .build());
+            sendBack(member, 5, 1);
+            succeed(member, 15, Map.of("commitOffset", "6"), "");
+        }
+        try (PushConsumer unused = push(PushMode.SHARED)) {
+            Nodes.await("the retry arrives", () -> received.contains("body-5"));
+        }
+    }
+
+    @Test
     void aDeclaredGroupHasItsSettingsAndNoProtocol() throws Exception {
         try (ClassicMember tool = new ClassicMember(cluster.node(1), "tool", "declared", "none")) {
             succeed(

@@ -7,11 +7,13 @@ import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.OffsetId;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.FindMessagesRequest;
 import io.raftmq.client.wire.proto.FindMessagesResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +42,24 @@ final class Origins {
         this.calls = calls;
     }
 
+    /**
+     * Empty if the topic is gone. The copy of a dead letter or of a forwarded retry names the topic in which the message failed first,
+     * which need not be one that this group reads.
+     */
+    Optional<Origin> find(ConsumerGroup group, String namedTopic, MessageRecord copy) {
+        Set<String> subscribed = group.subscriptions().keySet();
+        Set<String> candidates = subscribed.contains(namedTopic) ? Set.of() : subscribed;
+        return candidates.stream()
+                .filter(name -> !group.name().equals(SystemTopic.groupOf(name)))
+                .flatMap(name -> calls.image().topic(name).stream())
+                .map(topic -> find(topic, copy))
+                .filter(Origin::stored)
+                .findFirst()
+                .or(() -> calls.image().topic(namedTopic).map(topic -> find(topic, copy)));
+    }
+
     /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */
-    Origin find(Topic topic, MessageRecord copy) {
+    private Origin find(Topic topic, MessageRecord copy) {
         OffsetId id = offsetId(topic, copy);
         GroupId named = new GroupId(topic.uid(), id == null ? 0 : id.partition());
         if (id != null) {

@@ -12,21 +12,24 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.PersistentMap;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, in the partitions that this node
- * leads. Its thread exists only while there are such groups.
+ * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, or whose dead letters have a
+ * reader of the other kind, in the partitions that this node leads. Its thread exists only while there are such groups.
  */
 public final class TakeoverService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverService.class);
@@ -60,9 +63,18 @@ public final class TakeoverService implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
     private void tick() {
         MetadataImage image = calls.image();
-        if (image.groups() != scanned) {
+        if (image.groups() != scanned && image.featureLevel() >= FeatureLevel.TAKEOVER) {
             scanned = image.groups();
-            groups = scanned.values().stream().filter(ConsumerGroup::takenOver).toList();
+            Set<String> read = scanned.values().stream()
+                    .flatMap(group -> group.subscriptions().keySet().stream())
+                    .filter(topic -> SystemTopic.kindOf(topic) != null)
+                    .map(topic ->
+                            SystemTopic.isNarrowed(topic) ? SystemTopic.DLQ.of(SystemTopic.DLQ.group(topic)) : topic)
+                    .collect(Collectors.toSet());
+            groups = scanned.values().stream()
+                    .filter(group -> group.takenOver()
+                            || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name())))
+                    .toList();
         }
         if (!groups.isEmpty()) {
             worker.execute(this::work);
@@ -110,7 +122,8 @@ public final class TakeoverService implements AutoCloseable {
         List<Backlog> backlogs = new ArrayList<>();
         String retries = SystemTopic.RETRY.of(group.name());
         String deadLetters = SystemTopic.DEAD.of(group.name());
-        if (!group.classic()
+        if (group.takenOver()
+                && !group.classic()
                 && group.mode() != GroupMode.BROADCAST
                 && !group.subscriptions().containsKey(retries)) {
             addLed(Backlog.Kind.RETRY_COPIES, group, retries, backlogs);

@@ -51,12 +51,8 @@ final class Transfers {
                 .setIdHigh(from.topicUid() << Short.SIZE | from.partition())
                 .setIdLow(stored.offset());
         try {
-            Origins.Origin origin = origins.find(
-                    calls.image()
-                            .topic(topic)
-                            .orElseThrow(
-                                    () -> new CallFailedException(ErrorCode.MESSAGE_GONE, "its topic does not exist")),
-                    copy);
+            Origins.Origin origin = origins.find(group, topic, copy)
+                    .orElseThrow(() -> new CallFailedException(ErrorCode.MESSAGE_GONE, "its topic does not exist"));
             request.setTopicUid(origin.partition().topicUid())
                     .setPartition(origin.partition().partition())
                     .setOffset(origin.offset());

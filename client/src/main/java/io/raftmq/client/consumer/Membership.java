@@ -143,6 +143,7 @@ final class Membership {
             asked = true;
             released = List.copyOf(releasing);
             SubscribeRequest request = subscription.toBuilder()
+                    .setMayStandBy(mayStandBy)
                     .setStandby(standingBy)
                     .addAllReleased(released)
                     .build();

@@ -6,6 +6,7 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.record.FeatureLevel;
@@ -46,9 +47,17 @@ final class ClassicGroupRules {
         if (known == null && request.hasMembers() && request.getSubscriptionsCount() == 0) {
             return Decision.unchanged(response);
         }
-        ConsumerGroup group = known == null
-                ? created(request, image)
-                : changed(GroupModeRules.admit(known, members, image, memory, now), request, image);
+        ConsumerGroup group;
+        if (known == null) {
+            group = created(request, image);
+        } else {
+            try {
+                group = GroupModeRules.admit(known, members, image, memory, now);
+            } catch (MetaException refusal) {
+                return StandbyRules.refuse(refusal, known, filtersInUse(request, image), image, memory, now);
+            }
+            group = changed(group, request, image);
+        }
         if (members.getIdsCount() > 0) {
             group = group.joined().asClassic(members.getBroadcast() ? GroupMode.BROADCAST : GroupMode.QUEUE_BOUND);
         }
@@ -75,11 +84,7 @@ final class ClassicGroupRules {
             MetadataImage image,
             LeaderMemory memory,
             long now) {
-        Set<TopicFilter> inUse = new LinkedHashSet<>();
-        for (ClassicSubscription each : request.getMembers().getFiltersList()) {
-            Bounds.filter(Bounds.name("topic", each.getTopic(), image), each.getFilter(), image);
-            inUse.add(new TopicFilter(each.getTopic(), each.getFilter()));
-        }
+        Set<TopicFilter> inUse = filtersInUse(request, image);
         boolean sameMembers = memory.members()
                 .live(known.name(), now)
                 .equals(Set.copyOf(request.getMembers().getIdsList()));
@@ -90,6 +95,15 @@ final class ClassicGroupRules {
         }
         change.accept(group);
         return group;
+    }
+
+    private static Set<TopicFilter> filtersInUse(RegisterClassicGroupRequest request, MetadataImage image) {
+        Set<TopicFilter> inUse = new LinkedHashSet<>();
+        for (ClassicSubscription each : request.getMembers().getFiltersList()) {
+            Bounds.filter(Bounds.name("topic", each.getTopic(), image), each.getFilter(), image);
+            inUse.add(new TopicFilter(each.getTopic(), each.getFilter()));
+        }
+        return inUse;
     }
 
     private static ClassicMembers checked(ClassicMembers members) {

@@ -63,11 +63,19 @@ final class GroupRules {
                         + " live members, which is the limit; close one or use a second group");
 
         ConsumerGroup known = image.groups().get(name);
-        ConsumerGroup group = known == null
-                ? created(request, wanted, image)
-                : GroupModeRules.admit(known, request, image, memory, now);
+        ConsumerGroup group;
         if (known == null) {
+            group = created(request, wanted, image);
             checkRoom(group, image);
+        } else {
+            try {
+                group = GroupModeRules.admit(known, request, image, memory, now);
+            } catch (MetaException refusal) {
+                if (!request.getMayStandBy() || !known.classic() || request.getMode() == GroupMode.BROADCAST) {
+                    throw refusal;
+                }
+                return StandbyRules.refuse(refusal, known, TopicFilter.allOf(wanted), image, memory, now);
+            }
         }
         SubscriptionChange change = new SubscriptionChange(group, member, TopicFilter.allOf(wanted), memory, now);
         if (image.featureLevel() < FeatureLevel.MEMBER_SUBSCRIPTIONS || request.getNewVersion()) {

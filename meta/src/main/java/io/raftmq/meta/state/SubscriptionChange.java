@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 final class SubscriptionChange {
     static final int KEPT_SESSIONS = 20;
     static final int MAX_FILTERS_PER_TOPIC = 16;
-    private static final int MAX_SETS = 64;
+    static final int MAX_SETS = 64;
 
     private final ConsumerGroup known;
     private final String member;
@@ -94,6 +94,13 @@ final class SubscriptionChange {
      * @param sameMembers whether they are those of the last report
      */
     ConsumerGroup report(boolean sameMembers, MetadataImage image) {
+        sets = including(sets, wanted);
+        return finish(sameMembers, image);
+    }
+
+    /** The sets with these subscriptions, none of them retired. */
+    static SubscriptionSets including(SubscriptionSets sets, Set<TopicFilter> wanted) {
+        SubscriptionSets all = sets;
         List<TopicFilter> missing = new ArrayList<>(wanted);
         missing.removeIf(each -> sets.filtersOf(each.topic()).contains(each.filter())
                 && !sets.retired().contains(each));
@@ -101,9 +108,9 @@ final class SubscriptionChange {
             Map<String, String> onePerTopic = new HashMap<>();
             missing.forEach(each -> onePerTopic.put(each.topic(), each.filter()));
             missing.removeAll(TopicFilter.allOf(onePerTopic));
-            sets = sets.add(onePerTopic);
+            all = all.add(onePerTopic);
         }
-        return finish(sameMembers, image);
+        return all;
     }
 
     /** Updates the leader's memory, once nothing can refuse the heartbeat any more. */

@@ -48,7 +48,7 @@ final class SubscriptionUse {
         byMember.remove(member);
     }
 
-    private void touch(Set<TopicFilter> subscriptions, long now) {
+    void touch(Set<TopicFilter> subscriptions, long now) {
         subscriptions.forEach(subscription -> lastUsed.put(subscription, now));
         extended.removeAll(subscriptions);
     }

@@ -205,6 +205,36 @@ class SubscriptionChangeTest {
         }
     }
 
+    @Test
+    void theFilterOfAWaitingClassicConsumerCountsWhileItWaits() {
+        join("old", "t=a");
+        for (int i = 0; i < 4; i++) {
+            refused(ErrorCode.WRONG_GROUP_MODE, () -> report("new", "b"));
+            world.now += World.SESSION_MS / 2;
+            assertThat(sets().filterAt(join("old", "t=a"), "t")).isEqualTo("a");
+            assertThat(awaited()).containsExactly("b", "a");
+        }
+        world.now += World.SESSION_MS / 2;
+        join("old", "t=a");
+        assertThat(awaited()).containsExactly("a");
+    }
+
+    @Test
+    void classicMembersAwaitTheFilterOfARefusedConsumerOnlyIfItWaits() {
+        report("old", "a");
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> join("stray", "t=c"));
+        SubscribeRequest.Builder waiting =
+                SubscribeRequest.newBuilder().setGroup("g").setMember("new").setMayStandBy(true);
+        waiting.addSubscriptionsBuilder().setTopic("t").setFilter("b");
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> world.ask(ApiKey.SUBSCRIBE, waiting.build()));
+        int entries = world.log.size();
+
+        refused(ErrorCode.WRONG_GROUP_MODE, () -> world.ask(ApiKey.SUBSCRIBE, waiting.build()));
+        report("old", "a");
+        assertThat(awaited()).containsExactly("b", "a");
+        assertThat(world.log).as("waiting writes nothing").hasSize(entries);
+    }
+
     private long join(String member, String... subscriptions) {
         return join(member, 0, subscriptions);
     }

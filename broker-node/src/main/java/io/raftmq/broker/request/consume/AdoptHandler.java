@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.AdoptResponse;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 
 /** ADOPT: a copy from a group's retry or dead-letter topic returns to the partition that the message came from. */
@@ -40,7 +41,8 @@ final class AdoptHandler implements ApiHandler {
         }
         MetadataImage image = partitions.image();
         ConsumerGroup group = image.groups().get(request.getGroup());
-        if (group == null || !group.takenOver()) {
+        if (group == null
+                || !(group.takenOver() || (request.getDead() && image.featureLevel() >= FeatureLevel.TAKEOVER))) {
             call.fail(Failures.of(
                     ErrorCode.BUSY, "this node does not know of a takeover of group " + request.getGroup(), RETRY_MS));
             return;

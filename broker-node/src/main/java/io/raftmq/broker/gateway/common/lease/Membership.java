@@ -246,6 +246,7 @@ final class Membership {
                 .setGroup(group)
                 .setMember(member)
                 .setMode(GroupMode.SHARED)
+                .setMayStandBy(!profile.strictJoin())
                 .setPartial(!declared)
                 .setNewVersion(replace);
         if (profile.strictJoin()) {
