@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.TopicPartition;
@@ -155,10 +154,7 @@ class BackupEdgesTest {
             RestoreRun planned = full.plan("archive", List.of(), full.store(key -> {}));
             RestoreRun running = full.plan("archive", List.of(), full.store(key -> {
                 full.send("orders", 0, "live");
-                DiskWatch disk = small.node(1).view().disk();
-                for (disk.look(); disk.roomBytes() > 0; disk.look()) {
-                    full.send("orders", 0, MEBIBYTE);
-                }
+                full.run(0, "config set disk.trim.percent=1 --force");
                 Nodes.await("no room", () -> full.calls().reports().stream().anyMatch(node -> DiskRoom.of(node) == 0));
                 throw new IOException("down");
             }));
