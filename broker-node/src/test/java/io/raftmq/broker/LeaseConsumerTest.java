@@ -12,11 +12,19 @@ import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
 import io.raftmq.broker.gateway.grpc.session.ClientClock;
+import io.raftmq.broker.inprocess.IdleConsumers;
+import io.raftmq.broker.inprocess.InProcessClients;
+import io.raftmq.broker.inprocess.Receipt;
+import io.raftmq.broker.inprocess.UserClient;
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -246,6 +254,62 @@ class LeaseConsumerTest {
         Nodes.await(
                 "no lag",
                 () -> client.admin().groupProgress(group, topic).get(0).lag() == 0);
+    }
+
+    @Test
+    void aConsumerThatIsNotReceivingSkipsNothing() throws Exception {
+        send("'body': 'b', 'tag': 'b'");
+        probe.open("Telemetry", settings(ClientType.SIMPLE_CONSUMER, topic, tag("a")))
+                .next();
+
+        assertThat(client.admin().groupProgress(group, topic).get(0).offset()).isZero();
+        assertThat(bodies(probe.receive(requests.receive().setFilterExpression(tag("b")))))
+                .containsExactly("b");
+    }
+
+    @Test
+    void theFirstReceiveStartsTheGroupInEveryPartition() throws Exception {
+        String other = topic + "-other";
+        create(other);
+        send("'body': 'one'");
+        ok("/topics/" + other + "/messages", "'body': 'two'");
+
+        receive(group, "'subscriptions': {'" + topic + "': '*', '" + other + "': '*'}");
+
+        for (String each : List.of(topic, other)) {
+            Nodes.await(
+                    "a position in " + each,
+                    () -> client.admin().groupProgress(group, each).stream()
+                            .anyMatch(progress -> progress.offset() >= 0));
+        }
+    }
+
+    @Test
+    void anHttpWorkerWithAFilterStaysAMemberWhileItWorks() throws Exception {
+        send("'body': 'job', 'tag': 'slow'");
+        SimpleConsumerOptions options = SimpleConsumerOptions.builder(group)
+                .subscribe(topic, "slow")
+                .startFrom(StartFrom.earliest())
+                .build();
+        try (InProcessClients clients = new InProcessClients(cluster.node(1).services(), "127.0.0.1", 1)) {
+            UserClient worker = clients.open(null, InetAddress.getLoopbackAddress(), () -> true, false);
+            Receipt receipt = Receipt.of(worker.receive(options, 1, Duration.ofHours(1), Duration.ofMinutes(1))
+                    .get()
+                    .get(0));
+            assertThat(IdleConsumers.close(clients)).isZero();
+            worker.renew(group, receipt, Duration.ofHours(1)).get();
+            assertThat(IdleConsumers.close(clients)).isZero();
+
+            worker.ack(group, receipt).get();
+            IdleConsumers.close(clients);
+            Nodes.await(
+                    "no member",
+                    () -> client.admin()
+                            .describeGroup(group)
+                            .orElseThrow()
+                            .members()
+                            .isEmpty());
+        }
     }
 
     @Test

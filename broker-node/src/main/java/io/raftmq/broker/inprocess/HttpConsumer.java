@@ -16,9 +16,11 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.consumer.ConsumedTopic;
 import io.raftmq.client.consumer.StoredBatches;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.DeadLetterInfo;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +47,9 @@ final class HttpConsumer {
     private final Map<String, String> filters;
     private final LeaseConsumer consumer;
     private final ScheduledFuture<?> ticks;
+    private final HttpCaller caller;
+    private final boolean filtered;
+    private final OpenReceipts receipts = new OpenReceipts();
     private volatile boolean closed;
 
     HttpConsumer(
@@ -55,8 +60,10 @@ final class HttpConsumer {
         this.loop = shared.loop();
         this.workers = workers;
         this.filters = options.subscriptions();
+        this.filtered = !filters.values().stream().allMatch(FilterSyntax.ALL::equals);
+        this.caller = new HttpCaller(shared, identity, loop, () -> !closed);
         this.consumer = new LeaseConsumer(
-                new HttpCaller(shared, identity, loop, () -> !closed),
+                caller,
                 options.group(),
                 new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true, KEEP_UNMATCHED_MS));
         this.ticks = loop.scheduleWithFixedDelay(consumer::tick, 1, 1, TimeUnit.SECONDS);
@@ -97,6 +104,10 @@ final class HttpConsumer {
                                 leased.ifPresent(unsent -> consumer.handBack(unsent.source(), unsent.leases()));
                                 throw new CallFailedException(ErrorCode.NOT_READY, "the client has disconnected");
                             }
+                            if (filtered) {
+                                long deadlineMs = busyUntil(demand.invisibleMs());
+                                messages.forEach(message -> receipts.add(Receipt.of(message), deadlineMs));
+                            }
                             return messages;
                         }));
     }
@@ -128,6 +139,31 @@ final class HttpConsumer {
                                     : StoredBatches.dead(view, run.getAttempt(), lease, letter));
         });
         return byLease.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Whether a worker is still processing a message. If it left the group meanwhile, the other members would skip its next ones. */
+    boolean isBusy() {
+        return caller.image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS && receipts.anyAt(caller.nowMs());
+    }
+
+    /** @param leaseMs the new lease of these messages; 0 if the worker has finished them */
+    void leaseChanged(String group, int leaseMs, Receipt... changed) {
+        if (!filtered || !group.equals(consumer.group())) {
+            return;
+        }
+        for (Receipt receipt : changed) {
+            if (leaseMs > 0) {
+                receipts.renew(receipt, busyUntil(leaseMs));
+            } else {
+                receipts.remove(receipt);
+            }
+        }
+    }
+
+    /** Limited, since the ack may go through another node, and message groups wait for a member. */
+    private long busyUntil(int leaseMs) {
+        return caller.nowMs()
+                + Math.min(leaseMs, caller.image().settingsOf(consumer.group()).consumeTimeoutMs());
     }
 
     /** Called when no receive is open. */

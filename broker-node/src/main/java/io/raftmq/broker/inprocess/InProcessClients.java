@@ -95,13 +95,18 @@ public final class InProcessClients implements AutoCloseable {
                     .scheduleWithFixedDelay(
                             () -> {
                                 producers.closeIdle(IDLE.multipliedBy(10), Integer.MAX_VALUE);
-                                consumers.closeIdle(IDLE, Integer.MAX_VALUE);
+                                closeIdleConsumers(IDLE);
                             },
                             IDLE.toSeconds(),
                             IDLE.toSeconds() / 3,
                             TimeUnit.SECONDS);
         }
         return started;
+    }
+
+    /** Returns how many have left their groups. */
+    int closeIdleConsumers(Duration idle) {
+        return consumers.closeIdle(idle, Integer.MAX_VALUE, HttpConsumer::isBusy);
     }
 
     GatewayServices node() {
@@ -152,6 +157,10 @@ public final class InProcessClients implements AutoCloseable {
                 new ConsumerKey(identity, options),
                 () -> new HttpConsumer(this, identity, workers, options),
                 consumer -> consumer.receive(max, invisibleMs, wait, open));
+    }
+
+    void leaseChanged(String group, int leaseMs, Receipt... receipts) {
+        consumers.forEach(consumer -> consumer.leaseChanged(group, leaseMs, receipts));
     }
 
     /** Bounds the queue of {@link #closing}. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Keeps producers or consumers between requests, since each costs a metadata write. Bounded; closes idle ones. Thread-safe. */
@@ -66,12 +67,21 @@ final class Pool<K, V> {
         entry.users--;
     }
 
+    synchronized void forEach(Consumer<V> action) {
+        entries.values().forEach(entry -> action.accept(entry.value));
+    }
+
     /** Closes up to {@code max} values that have not been used for that long, and returns how many. */
-    synchronized int closeIdle(Duration idle, int max) {
+    int closeIdle(Duration idle, int max) {
+        return closeIdle(idle, max, value -> false);
+    }
+
+    /** The same, except for those that are {@code busy}. */
+    synchronized int closeIdle(Duration idle, int max, Predicate<V> busy) {
         int closed = 0;
         for (Iterator<Entry> all = entries.values().iterator(); all.hasNext() && closed < max; ) {
             Entry entry = all.next();
-            if (entry.users == 0 && System.nanoTime() - entry.usedNanos >= idle.toNanos()) {
+            if (entry.users == 0 && System.nanoTime() - entry.usedNanos >= idle.toNanos() && !busy.test(entry.value)) {
                 all.remove();
                 closer.accept(entry.value);
                 closed++;

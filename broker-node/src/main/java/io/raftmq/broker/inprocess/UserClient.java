@@ -112,7 +112,9 @@ public final class UserClient {
                         caller.loop())
                 .thenCompose(Futures::all)
                 .thenAccept(results -> {
-                    if (results.contains(false)) {
+                    boolean expired = results.contains(false);
+                    shared.leaseChanged(group, kind == LeaseCalls.Kind.RENEW && !expired ? invisibleMs : 0, receipts);
+                    if (expired) {
                         throw new CallFailedException(
                                 ErrorCode.LEASE_EXPIRED,
                                 "the receipt holds no lease in group " + group + "; it may have expired");

@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.group.Segment;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.query.MessagePlaces;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * takes at most one delivery of it with it, and attempts stay within their limit and the changes of leader.
  *
  * <p>A watch is a receive of one message that stops short of leasing it. While there is none it does all that a receive does: it passes
- * over what is filtered or expired, and parks what waits in a lane.
+ * over what has expired, and parks what waits in a lane. It leaves filtering to a receive, because a watch can outlast its consumer's
+ * filter, and precede the filters of other members.
  */
 final class ReceiveDecider {
     private static final int DEFAULT_MAX_BYTES = 1 << 20;
@@ -192,9 +194,9 @@ final class ReceiveDecider {
                                 : hasRoomForRetired(group, sifting, time)));
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
-        if (request.getWatch() && budget.isSpent()) {
+        if (request.getWatch() && (budget.isSpent() || givesUpMessages(request, ways))) {
             // The plans are dropped; the receive that follows makes its own.
-            return new Decision.Done<>(Received.ON_OFFER);
+            return answer(Received.ON_OFFER, waitFor);
         }
         String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);
         Leasing leasing = new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), holder, time);
@@ -212,6 +214,19 @@ final class ReceiveDecider {
             return answer(received, entry);
         }
         return answer(received, due.again().isEmpty() ? null : before);
+    }
+
+    /** Whether the cursors would skip messages that no filter matches, or keep them only briefly. */
+    private static boolean givesUpMessages(ReceiveRequest request, List<SegmentList> ways) {
+        for (SegmentList way : ways) {
+            for (Segment segment : way.segments()) {
+                if (segment.fate() == Segment.Fate.FILTERED
+                        || (segment.fate() == Segment.Fate.WAITING && request.getKeepUnmatched())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private List<Run> due(ConsumerGroup group, @Nullable Sifting sifting, boolean newToo, int messages, long time) {

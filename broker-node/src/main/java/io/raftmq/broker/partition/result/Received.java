@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param batches the batches to send, by offset, each once
  * @param leases the runs leased
  * @param expired messages that were not delivered since their time to live was over
- * @param onOffer there is something to lease, and it was left where it is since the request only watches
+ * @param onOffer there is something to lease or to filter out, and it was left where it is since the request only watches
  * @param suspects offsets of the leased messages that are to be processed alone; see {@code Suspects}
  */
 public record Received(

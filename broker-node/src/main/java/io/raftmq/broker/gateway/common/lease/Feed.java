@@ -8,7 +8,6 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
-import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -121,7 +120,12 @@ final class Feed {
             var unused = FanOut.each(stripe(Demand.ALL).parts, client.loop(), this::startIn)
                     .thenAccept(results -> hasKept |= results.contains(false));
         }
-        if (start.from() == StartFrom.START_LATEST && client.nowMs() >= restartAtMs) {
+        startGroupIfDue();
+    }
+
+    /** A receive may end at its first partition, and the next one may name another start. */
+    void startGroupIfDue() {
+        if (client.nowMs() >= restartAtMs) {
             var unused = startGroup();
         }
     }

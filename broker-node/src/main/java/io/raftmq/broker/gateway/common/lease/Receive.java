@@ -96,6 +96,7 @@ public final class Receive {
     void start() {
         var unused = CompletableFuture.completedFuture(demand.filters())
                 .thenCompose(consumer.membership()::require)
+                .thenRun(feed::startGroupIfDue)
                 .thenRun(this::step)
                 .exceptionally(this::fail);
     }
