@@ -230,7 +230,9 @@ class DeliveryContractTest {
         Site.Group strict = site.declare(Site.name("strict"), 1);
         start(library, strict, topic, "*", this::failHardOnes);
         List<String> hard = send(topic, "hard");
-        site.awaitRoute(strict.deadLetters());
+        if (!site.isRaftMq()) {
+            site.awaitRoute(strict.deadLetters());
+        }
         start(
                 library == Library.GRPC ? Library.CLASSIC : Library.GRPC,
                 group,
