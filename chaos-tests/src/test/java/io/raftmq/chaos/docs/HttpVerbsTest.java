@@ -32,6 +32,7 @@ final class HttpVerbsTest {
             topic delete         = DELETE /topics/{topic}
             group list           = GET /groups
             group describe       = GET /groups/{group}
+            group ledger         = GET /groups/{group}/ledger
             group alter          = PATCH /groups/{group}
             group delete         = DELETE /groups/{group}
             group reset-offset   = POST /groups/{group}/reset-offset
