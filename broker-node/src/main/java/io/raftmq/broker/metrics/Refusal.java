@@ -28,7 +28,7 @@ public record Refusal(
 
     public enum Kind {
         PERMISSION("Check the client's credentials, and the user's grants with raftmq user list."),
-        GROUP_MODE("Stop the group's members of the other kind, or give this application a group of its own."),
+        GROUP_MODE("Stop the group's members of the other kind. This one then continues the group."),
         FILTER("Correct the consumer's filter expression."),
         SUBSCRIPTION("Check that the topic exists, and compare the subscriptions of the group's members."),
         DUPLICATE_CLIENT("Give each process its own client id."),
