@@ -81,7 +81,7 @@ final class HttpConsumer {
 
     CompletableFuture<List<MessageView>> receive(int max, int invisibleMs, Duration wait, BooleanSupplier open) {
         Demand demand = new Demand(filters, Demand.ALL, max, 1, invisibleMs, wait.toMillis(), GRACE_MS);
-        return CompletableFuture.supplyAsync(() -> receive(demand, open), loop).thenCompose(messages -> messages);
+        return CompletableFuture.completedFuture(demand).thenComposeAsync(same -> receive(demand, open), loop);
     }
 
     private CompletableFuture<List<MessageView>> receive(Demand demand, BooleanSupplier open) {

@@ -19,6 +19,9 @@ public final class FilterScreens {
     private static final int ENOUGH_AHEAD = 4_096;
 
     private final Map<Filter, GroupScreen> byFilter = new HashMap<>(2);
+    /** Outlasts the receives of other members, or a member that keeps unmatched messages would never see its read complete. */
+    private final GroupScreen unfiltered = new GroupScreen(Filter.ALL, 0);
+
     private Selection selection = Selection.ALL;
     private long version;
     private long cursor;
@@ -31,7 +34,8 @@ public final class FilterScreens {
             all.addAll(next.retired());
             all.add(next.own());
             byFilter.keySet().retainAll(all);
-            all.forEach(filter -> byFilter.computeIfAbsent(filter, key -> new GroupScreen(filter, from)));
+            all.forEach(filter -> byFilter.computeIfAbsent(
+                    filter, key -> filter == Filter.ALL ? unfiltered : new GroupScreen(filter, from)));
             checkedFrom = all.size() > 1 ? Long.MAX_VALUE : Math.max(from, prioritiesEnd);
         }
         selection = next;
