@@ -25,6 +25,11 @@ public interface Filter {
         return equals(ALL) || equals(other);
     }
 
+    /** A text that equal filters, and no others, have in common. */
+    default String normalForm() {
+        return toString();
+    }
+
     /** Whether the message passes. */
     boolean matches(Properties message);
 

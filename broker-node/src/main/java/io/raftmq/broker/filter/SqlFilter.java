@@ -101,6 +101,11 @@ final class SqlFilter implements Filter {
     }
 
     @Override
+    public String normalForm() {
+        return "sql:" + normalForm;
+    }
+
+    @Override
     public int hashCode() {
         return hash;
     }

@@ -83,6 +83,11 @@ final class TagFilter implements Filter {
     }
 
     @Override
+    public String normalForm() {
+        return "tags:" + tags.stream().sorted().map(tag -> tag.length() + ":" + tag).toList();
+    }
+
+    @Override
     public int hashCode() {
         return hash;
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
@@ -33,6 +34,9 @@ public final class ClassicDecider {
 
     /** By group, in {@link Now#leadingMs}. */
     private final Map<String, Long> renewed = new HashMap<>();
+
+    /** The groups whose filters read side by side. */
+    private final Map<String, FilterPositions> splits = new HashMap<>();
 
     /**
      * @param groupMs group time
@@ -68,6 +72,10 @@ public final class ClassicDecider {
             return refused;
         }
         ClassicQueue queue = find(name);
+        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
+        if (split != null) {
+            return decideSplit(request, split, queue, version, now);
+        }
         return switch (request.getAction()) {
             case CLASSIC_QUERY -> unchanged(name, queue, now);
             case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
@@ -78,6 +86,64 @@ public final class ClassicDecider {
                         : unchanged(name, queue, now);
             case UNRECOGNIZED -> Checks.refusal("unknown action " + request.getActionValue());
         };
+    }
+
+    private @Nullable FilterPositions split(String name, ClassicFilters filters, ClassicQueue queue, Now now) {
+        if (splits.size() > pipeline.limits().maxGroups()) {
+            splits.keySet().removeIf(group -> opener.find(group) == null);
+        }
+        FilterPositions split = filters.getSplit() ? splits.computeIfAbsent(name, key -> new FilterPositions(queue)) : splits.get(name);
+        if (split != null) {
+            split.follow(queue, now.leadingMs());
+        }
+        return split;
+    }
+
+    private Decision<ClassicQueue> decideSplit(ClassicQueueRequest request, FilterPositions split, ClassicQueue queue, long version, Now now) {
+        String client = request.getClientId();
+        long own = request.getFilters().getOwn();
+        boolean reader = split.isReader(client, own);
+        // A lock from before the split is replaced by that of its holder's filter.
+        ClassicQueue next = queue.holder().equals(client) ? queue.heldBy("") : queue;
+        switch (request.getAction()) {
+            case CLASSIC_LOCK -> {
+                if (own != 0) {
+                    split.lock(client, own, now.leadingMs());
+                }
+            }
+            case CLASSIC_UNLOCK -> split.unlock(client);
+            case CLASSIC_ADVANCE, CLASSIC_SEEK -> {
+                long start = pipeline.view().head.logStart();
+                long offset = Math.max(request.getOffset(), start);
+                if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
+                    next = next.at(start);
+                } else if (reader
+                        && !split.isFenced(client, own)
+                        && (!request.getOnlyIfHolder() || split.view(own, false).holder().equals(client))
+                        && (request.getAction() == ClassicAction.CLASSIC_SEEK || offset >= split.of(own))) {
+                    if (isOutOfRange(request)) {
+                        return outOfRange(request);
+                    }
+                    next = next.at(split.commit(request.getFilters(), offset));
+                }
+            }
+            default -> {
+                return pipeline.afterAll(split.view(own, own != 0 && !reader && queue.offset() >= 0));
+            }
+        }
+        Decision<ClassicQueue> stored = store(request.getGroup(), next, version, now);
+        return stored instanceof Decision.Refused ? stored : pipeline.afterAll(split.view(own, false));
+    }
+
+    private boolean isOutOfRange(ClassicQueueRequest commit) {
+        return commit.getOffset() < 0 || commit.getOffset() > applied.head.endOffset();
+    }
+
+    private Decision<ClassicQueue> outOfRange(ClassicQueueRequest commit) {
+        return new Decision.Refused<>(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                "offset " + commit.getOffset() + " is not between 0 and the end offset " + applied.head.endOffset(),
+                0);
     }
 
     private Decision<ClassicQueue> commit(ClassicQueueRequest request, ClassicQueue queue, long version, Now now) {
@@ -93,13 +159,10 @@ public final class ClassicDecider {
         if (request.getOnlyIfHolder() && !queue.holder().equals(request.getClientId())) {
             return unchanged(name, queue, now);
         }
-        long end = applied.head.endOffset();
-        if (request.getOffset() < 0 || request.getOffset() > end) {
-            return new Decision.Refused<>(
-                    ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "offset " + request.getOffset() + " is not between 0 and the end offset " + end,
-                    0);
+        if (isOutOfRange(request)) {
+            return outOfRange(request);
         }
+        splits.remove(name);
         if (isFenced(name, request.getClientId(), queue, now)) {
             return fenced(name, queue);
         }
@@ -151,6 +214,9 @@ public final class ClassicDecider {
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
         ClassicQueue queue = busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
+        if (fence.getClassic().hasFilters() && (fence.getClassic().getFilters().getSplit() || splits.containsKey(name))) {
+            return busy != null ? busy : checkSplitPull(name, fence.getClassic(), offset, queue, now);
+        }
         if (isFenced(name, fence.getClassic().getClientId(), queue, now)) {
             return fenced(name, queue);
         }
@@ -168,16 +234,42 @@ public final class ClassicDecider {
         return null;
     }
 
-    /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. */
+    /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
+    private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
+        FilterPositions split = split(name, pull.getFilters(), queue, now);
+        long own = pull.getFilters().getOwn();
+        if (split == null || own == 0) {
+            return null;
+        }
+        if (split.isFenced(pull.getClientId(), own)) {
+            return fenced(name, split.view(own, false));
+        }
+        if (split.isReader(pull.getClientId(), own)) {
+            return null;
+        }
+        if (offset != Math.max(split.of(own), applied.head.logStart()) || (queue.resetPending() && pull.getPrefetched())) {
+            return new Decision.Refused<>(ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
+        }
+        if (queue.resetPending()) {
+            store(name, queue.resetSeen(), 0, now);
+        }
+        split.admit(pull.getClientId(), own);
+        return null;
+    }
+
+    /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. In a split topic the first pull sets the start for all filters. */
     public void startWithPull(ReadFence fence, long offset, long version, Now now) {
-        if (!fence.getClassic().getFromStart() || fence.getClassic().getBroadcast() || pipeline.refused() != null) {
+        boolean fromStart = fence.getClassic().getFromStart();
+        boolean split = fence.getClassic().getFilters().getSplit() || splits.containsKey(fence.getGroup());
+        if (!(fromStart || split) || fence.getClassic().getBroadcast() || pipeline.refused() != null) {
             return;
         }
         ClassicQueue queue = find(fence.getGroup());
         if (queue.offset() == CommittedOffset.NONE
                 && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
             long start = pipeline.view().head.logStart();
-            store(fence.getGroup(), offset == start ? queue.at(start) : queue.resetTo(start), version, now);
+            boolean valid = fromStart ? offset == start : offset >= start && offset <= applied.head.endOffset();
+            store(fence.getGroup(), valid ? queue.at(offset) : queue.resetTo(start), version, now);
         }
     }
 
@@ -189,13 +281,15 @@ public final class ClassicDecider {
         }
         ConsumerGroup group = opener.find(fence.getGroup());
         if (group == null || now.groupMs() - group.committedMs() >= PULL_COMMIT_MS) {
-            ClassicQueueRequest commit = ClassicQueueRequest.newBuilder()
+            ClassicQueueRequest.Builder commit = ClassicQueueRequest.newBuilder()
                     .setGroup(fence.getGroup())
                     .setClientId(pull.getClientId())
                     .setAction(ClassicAction.CLASSIC_ADVANCE)
-                    .setOffset(pull.getCommitOffset())
-                    .build();
-            decide(commit, version, now);
+                    .setOffset(pull.getCommitOffset());
+            if (pull.hasFilters()) {
+                commit.setFilters(pull.getFilters());
+            }
+            decide(commit.build(), version, now);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.client.wire.proto.ClassicFilters;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_ADVANCE;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_LOCK;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_OVERWRITE;
@@ -73,6 +74,54 @@ class ClassicDeciderTest {
         p.reload();
         p.leader = p.machine.startLeading(++p.term);
         leadingMs = 0;
+    }
+
+    private static ClassicFilters filter(int own) {
+        return ClassicFilters.newBuilder().setSplit(true).setOwn(own).addOthers(3 - own).build();
+    }
+
+    private ClassicQueue split(ClassicAction action, String client, int filter, long offset) {
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder().setGroup("g").setAction(action).setClientId(client).setOffset(offset).setFilters(filter(filter)).build();
+        return p.committed(p.leader.classic().decide(request, 1, now()));
+    }
+
+    private boolean mayPull(String client, int filter, long offset) {
+        ReadFence fence = ReadFence.newBuilder().setGroup("g").setClassic(ClassicPull.newBuilder().setClientId(client).setFilters(filter(filter))).build();
+        p.leader.classic().startWithPull(fence, offset, 1, now());
+        var refused = p.leader.classic().checkPull(fence, offset, now());
+        p.commitAll();
+        return refused == null;
+    }
+
+    @Test
+    void aSplitQueueStoresItsSlowestFilter() {
+        assertThat(mayPull("a", 1, 2)).isTrue();
+        assertThat(split(CLASSIC_ADVANCE, "a", 1, 9).offset()).isEqualTo(9);
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(2);
+        assertThat(mayPull("a", 2, 9)).as("after a change of filter").isFalse();
+        assertThat(split(CLASSIC_ADVANCE, "a", 2, 9).offset()).isEqualTo(2);
+        assertThat(mayPull("b", 2, 2)).isTrue();
+        split(CLASSIC_ADVANCE, "b", 2, 5);
+
+        failOver();
+        assertThat(split(CLASSIC_ADVANCE, "a", 1, 10).offset()).isEqualTo(5);
+        assertThat(mayPull("a", 1, 5)).isTrue();
+        assertThat(mayPull("b", 2, 5)).isTrue();
+
+        reset(1);
+        assertThat(mayPull("a", 1, 1)).isTrue();
+        assertThat(mayPull("b", 2, 5)).as("a reset reaches each filter").isFalse();
+        assertThat(split(CLASSIC_ADVANCE, "b", 2, 5).offset()).isEqualTo(1);
+    }
+
+    @Test
+    void aSplitQueueHasALockForEachFilter() {
+        assertThat(split(CLASSIC_LOCK, "a", 1, 0).holder()).isEqualTo("a");
+        assertThat(split(CLASSIC_LOCK, "b", 2, 0).holder()).isEqualTo("b");
+        assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo("a");
+        assertThat(mayPull("c", 1, 0)).isFalse();
+        leadingMs += ClassicDecider.LOCK_MS;
+        assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo("c");
     }
 
     @Test

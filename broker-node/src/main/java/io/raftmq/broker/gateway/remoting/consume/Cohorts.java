@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import java.util.function.BooleanSupplier;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.time.Duration;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups whose members differ in their topics. A client divides each topic's queues among all members that the broker lists, so
  * nobody would read the share of a member that lacks the topic. It is therefore told only of its cohort: the members with the same
- * topics. A topic that several cohorts have is read by the largest, while the others stand by.
+ * topics. A topic that several cohorts have is read by the largest, while the others stand by. In a {@linkplain FilterSplits split}
+ * topic each filter counts as a topic of its own.
  *
  * <p>A member's queues stop at messages that only a wider filter matches. If that lasts, as beside a canary, the narrower members
  * stand by too. Thread-safe.
@@ -31,29 +33,44 @@ final class Cohorts {
     private static final Comparator<Cohort> READER_FIRST = Comparator.<Cohort>comparingInt(
                     cohort -> cohort.standbyTopics().size())
             .thenComparingInt(cohort -> -cohort.ids().size())
-            .thenComparingInt(cohort -> cohort.topics().size())
+            .thenComparingInt(cohort -> cohort.feeds().size())
             .thenComparing(cohort -> cohort.ids().get(0));
 
     /** By group, then by member. Only groups with several cohorts are present. */
     private final Map<String, Map<String, Cohort>> groups = new ConcurrentHashMap<>();
 
     private final Map<String, ByFilter> byFilter = new ConcurrentHashMap<>();
+
+    /** The members of the groups that are divided again once the feature level allows split topics. */
+    private final Map<String, List<Member>> awaitingLevel = new ConcurrentHashMap<>();
+
     private final LongSupplier nanos;
+    private final BooleanSupplier maySplit;
 
     /** The cohorts that apply once the filters have differed for {@link #WIDEST_AFTER}. */
     private record ByFilter(long sinceNanos, Map<String, Cohort> cohorts) {}
 
-    private record Cohort(Set<String> topics, List<String> ids, Set<String> standbyTopics) {}
+    private record Cohort(Set<Feed> feeds, List<String> ids, Set<String> narrowerTopics, Set<String> standbyTopics) {}
 
-    Cohorts(LongSupplier nanos) {
+    /** What needs one reader: a topic, or one filter of a split topic. */
+    private record Feed(String topic, Optional<Selector> selector) {}
+
+    Cohorts(LongSupplier nanos, BooleanSupplier maySplit) {
+this.maySplit = maySplit;
         this.nanos = nanos;
     }
 
     /** @param members sorted by id */
-    void changed(String group, List<Member> members) {
-        groups.compute(group, (name, before) -> divide(group, members, Map.of()));
-        Map<String, Set<String>> narrower = Subscriptions.narrower(members);
-        Map<String, Cohort> later = narrower.isEmpty() ? null : divide(group, members, narrower);
+    synchronized void changed(String group, List<Member> members) {
+        Set<String> split = Subscriptions.splitTopics(members);
+        awaitingLevel.remove(group);
+        if (!split.isEmpty() && !maySplit.getAsBoolean()) {
+            awaitingLevel.put(group, members);
+            split.clear();
+        }
+        groups.compute(group, (name, before) -> divide(group, members, split, Map.of()));
+        Map<String, Set<String>> narrower = Subscriptions.narrower(members, split);
+        Map<String, Cohort> later = narrower.isEmpty() || members.stream().anyMatch(Cohorts::choosesQueues) ? null : divide(group, members, split, narrower);
         byFilter.compute(
                 group,
                 (name, before) -> later == null
@@ -67,38 +84,51 @@ final class Cohorts {
      * @param narrower by member, the topics that it leaves to a wider filter
      */
     private static @Nullable Map<String, Cohort> divide(
-            String group, List<Member> members, Map<String, Set<String>> narrower) {
-        Map<List<Set<String>>, Cohort> byTopics = new HashMap<>();
+            String group, List<Member> members, Set<String> split, Map<String, Set<String>> narrower) {
+        Map<List<?>, Cohort> byFeeds = new HashMap<>();
+        Set<String> choosing = new HashSet<>();
         for (Member member : members) {
             // A broadcasting member reads for itself, so it takes no share.
-            Set<String> topics = member.consumer().getBroadcast()
+            Set<Feed> feeds = member.consumer().getBroadcast()
                     ? Set.of()
                     : member.consumer().getSubscriptionsList().stream()
-                            .map(GatewaySubscription::getTopic)
-                            .filter(topic -> !GroupAccess.isPopRetryTopic(group, topic))
+                            .filter(each -> !GroupAccess.isPopRetryTopic(group, each.getTopic()))
+                            .map(each -> new Feed(each.getTopic(), split.contains(each.getTopic()) ? Selector.ifValid(each) : Optional.empty()))
                             .collect(Collectors.toSet());
             Set<String> left = narrower.getOrDefault(member.id(), Set.of());
-            byTopics.computeIfAbsent(
-                            List.of(topics, left), key -> new Cohort(topics, new ArrayList<>(), new HashSet<>(left)))
+            byFeeds.computeIfAbsent(List.of(feeds, left), key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left)))
                     .ids()
                     .add(member.id());
+            if (choosesQueues(member)) {
+                choosing.add(member.id());
+            }
         }
-        if (byTopics.size() <= 1) {
+        if (byFeeds.size() <= 1) {
             return null;
         }
-        Set<String> read = new HashSet<>();
+        Set<Feed> read = new HashSet<>();
         Map<String, Cohort> byMember = new HashMap<>();
-        for (Cohort cohort : byTopics.values().stream().sorted(READER_FIRST).toList()) {
-            cohort.topics().stream().filter(read::contains).forEach(cohort.standbyTopics()::add);
-            cohort.topics().stream()
-                    .filter(topic -> !cohort.standbyTopics().contains(topic))
-                    .forEach(read::add);
+        for (Cohort cohort : byFeeds.values().stream().sorted(READER_FIRST).toList()) {
+            if (cohort.ids().stream().noneMatch(choosing::contains)) {
+                for (Feed feed : cohort.feeds()) {
+                    if (!cohort.narrowerTopics().contains(feed.topic()) && !read.add(feed)) {
+                        cohort.standbyTopics().add(feed.topic());
+                    }
+                }
+            }
             cohort.ids().forEach(id -> byMember.put(id, cohort));
         }
-        // A pull consumer may choose its queues itself, so it can neither stand by nor be relied on to read for others.
-        boolean overlap = byTopics.values().stream()
-                .anyMatch(cohort -> !cohort.standbyTopics().isEmpty());
-        return overlap && !members.stream().allMatch(GroupAccess::isPush) ? null : byMember;
+        return byMember;
+    }
+
+    /** Such a member can neither stand by nor be relied on to read for others. */
+    private static boolean choosesQueues(Member member) {
+        return !GroupAccess.isPush(member) && !member.consumer().getLitePull();
+    }
+
+    /** Whether the member has to leave the topic, and its locks there, to a wider filter. */
+    boolean yields(String group, String id, String topic) {
+        return cohort(group, id).filter(cohort -> cohort.narrowerTopics().contains(topic)).isPresent();
     }
 
     /** The sorted ids of the members that this one divides its queues with; empty if these are all members. */
@@ -113,6 +143,11 @@ final class Cohorts {
     }
 
     private Optional<Cohort> cohort(String group, String id) {
+        if (!awaitingLevel.isEmpty() && maySplit.getAsBoolean()) {
+            synchronized (this) {
+                Map.copyOf(awaitingLevel).forEach(this::changed);
+            }
+        }
         ByFilter later = byFilter.get(group);
         if (later != null && nanos.getAsLong() - later.sinceNanos() >= WIDEST_AFTER.toNanos()) {
             return Optional.ofNullable(later.cohorts().get(id));

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.client.wire.proto.ClassicFilters;
+import java.util.Optional;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -37,6 +39,7 @@ final class CommitHandlers {
     private final Rebalances rebalances;
     private final PushGroups pushGroups;
     private final Cohorts cohorts;
+    private final FilterSplits splits;
     private final StalledResets resets;
     private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
@@ -47,7 +50,8 @@ final class CommitHandlers {
             Rebalances rebalances,
             PushGroups pushGroups,
             Cohorts cohorts,
-            StalledResets resets) {
+FilterSplits splits, StalledResets resets) {
+this.splits = splits;
         this.cohorts = cohorts;
         this.resets = resets;
         this.context = context;
@@ -76,10 +80,10 @@ final class CommitHandlers {
 
     private CompletableFuture<Long> query(Exchange exchange, String group, Topic topic) {
         int partition = exchange.request().integer("queueId");
-        ClassicQueueRequest request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition)
-                .build();
+        ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition);
+        filters(exchange, group).ifPresent(request::setFilters);
         return rebalances
-                .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request, TIMEOUT))
+                .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request.build(), TIMEOUT))
                 .thenCompose(queue -> queue.getOffset() >= 0
                         ? CompletableFuture.completedFuture(queue.getOffset())
                         : awaitMember(exchange, group)
@@ -141,13 +145,16 @@ final class CommitHandlers {
         Command request = exchange.request();
         String client = exchange.connection().clientId();
         ClassicAction action = action(request, group, client);
-        ClassicQueueRequest commit = QueueCalls.request(action, group, topic, request.integer("queueId"))
+        ClassicQueueRequest.Builder builder = QueueCalls.request(action, group, topic, request.integer("queueId"))
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
                 .setFromStart(action == ClassicAction.CLASSIC_ADVANCE
                         && PullPositions.isAwaited(exchange, group, topic, request.integer("queueId")))
-                .setOnlyIfHolder(cohorts.standsBy(group, client, request.text("topic")))
-                .build();
+                .setOnlyIfHolder(cohorts.standsBy(group, client, request.text("topic")));
+        if (action != ClassicAction.CLASSIC_OVERWRITE) {
+            filters(exchange, group).ifPresent(builder::setFilters);
+        }
+        ClassicQueueRequest commit = builder.build();
         return queues.call(exchange, commit, TIMEOUT).thenApply(queue -> {
             resets.observe(exchange, topic, commit, queue);
             if (action != ClassicAction.CLASSIC_ADVANCE) {
@@ -155,6 +162,10 @@ final class CommitHandlers {
             }
             return queue.getOffset();
         });
+    }
+
+    private Optional<ClassicFilters> filters(Exchange exchange, String group) {
+        return splits.of(group, exchange.request().text("topic"), context.clients().member(group, exchange.connection()));
     }
 
     /** Tools wait for a response and consumers do not. A consumer that has just connected is taken to be like the latest members. */

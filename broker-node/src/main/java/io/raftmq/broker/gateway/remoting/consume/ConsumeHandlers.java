@@ -1,5 +1,8 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.meta.record.FeatureLevel;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 
@@ -15,7 +18,10 @@ public final class ConsumeHandlers {
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
         PushGroups pushGroups = new PushGroups(System::nanoTime);
-        Cohorts cohorts = new Cohorts(System::nanoTime);
+        BooleanSupplier maySplit = () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
+        Cohorts cohorts = new Cohorts(System::nanoTime, maySplit);
+        FilterSplits splits = new FilterSplits(subscriptions, maySplit, System::nanoTime);
+        context.every(Duration.ofSeconds(5), context.node().loops().next(), splits::evict);
         context.clients().onGroupChange(group -> {
             cohorts.changed(group, context.clients().members(group));
             pushGroups.changed(group, context.clients().members(group));
@@ -30,12 +36,12 @@ public final class ConsumeHandlers {
         StalledResets resets = new StalledResets(rebalances);
         MembershipHandlers membership = new MembershipHandlers(context, queues, versions, cohorts);
         membership.register(table);
-        new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, resets).register(table);
-        new LockHandlers(context, queues, rebalances, readAhead, resets).register(table);
+        new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets).register(table);
+        new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
         OffsetHandlers.register(table, context);
         AssignmentHandlers.register(table, context, membership);
         PullHandler pull = new PullHandler(
-                context, subscriptions, versions, cohorts, new PullPositions(context, queues, rebalances), readAhead);
+                context, subscriptions, versions, cohorts, new PullPositions(context, queues, rebalances, splits), readAhead);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
     }

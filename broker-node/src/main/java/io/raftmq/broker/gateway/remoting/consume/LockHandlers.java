@@ -36,6 +36,8 @@ final class LockHandlers {
     private final QueueCalls queues;
     private final Rebalances rebalances;
     private final ReadAhead readAhead;
+private final Cohorts cohorts;
+    private final FilterSplits splits;
     private final StalledResets resets;
 
     /** @param broker either of the route's names; the response must repeat it */
@@ -48,7 +50,9 @@ final class LockHandlers {
             QueueCalls queues,
             Rebalances rebalances,
             ReadAhead readAhead,
-            StalledResets resets) {
+Cohorts cohorts, FilterSplits splits, StalledResets resets) {
+this.cohorts = cohorts;
+this.splits = splits;
         this.resets = resets;
         this.context = context;
         this.queues = queues;
@@ -108,9 +112,14 @@ final class LockHandlers {
                             return CompletableFuture.completedFuture(
                                     queue.id() == 0 && TopicNames.isImplicit(queue.topic()));
                         }
-                        ClassicQueueRequest request = QueueCalls.request(action, batch.group(), topic.get(), queue.id())
-                                .setClientId(batch.client())
-                                .build();
+                        if (action == ClassicAction.CLASSIC_LOCK && cohorts.yields(batch.group(), batch.client(), queue.topic())) {
+                            // Its listener may still be running, so the lock is left to expire.
+                            return CompletableFuture.completedFuture(false);
+                        }
+                        ClassicQueueRequest.Builder builder = QueueCalls.request(action, batch.group(), topic.get(), queue.id())
+                                .setClientId(batch.client());
+splits.of(batch.group(), queue.topic(), context.clients().member(batch.group(), batch.client())).ifPresent(builder::setFilters);
+ClassicQueueRequest request = builder.build();
                         return queues.call(exchange, request, timeout).thenApply(state -> {
                             resets.observe(exchange, topic.get(), request, state);
                             return state.getLockHolder().equals(batch.client());

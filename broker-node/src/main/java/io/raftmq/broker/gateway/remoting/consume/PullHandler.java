@@ -133,8 +133,9 @@ final class PullHandler implements CommandHandler {
         Selector sent = pull.hasSubscription()
                 ? Selector.of(request.text("expressionType", Selector.TAG), request.text("subscription", "*"))
                 : versions.unannounced(pull);
-        return subscriptions.filter(
+        PullFilter filter = subscriptions.filter(
                 pull.group(), pull.topic(), context.clients().member(pull.group(), pull.connection()), sent);
+return !filter.others().isEmpty() && positions.readsApart(pull, filter.own()) ? PullFilter.of(filter.own()) : filter;
     }
 
     private CompletableFuture<Command> fetched(

@@ -1,5 +1,9 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.client.wire.proto.ClassicFilters;
+import java.util.Optional;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -27,6 +31,7 @@ final class PullPositions {
     private final GatewayContext context;
     private final QueueCalls queues;
     private final Rebalances rebalances;
+    private final FilterSplits splits;
     private final ConnectionMemory<Key, Position> positions = new ConnectionMemory<>();
 
     private record Key(String group, String topic, int partition) {
@@ -45,7 +50,8 @@ final class PullPositions {
 
     private record Position(long topicUid, long next, long min, long max, Step step) {}
 
-    PullPositions(GatewayContext context, QueueCalls queues, Rebalances rebalances) {
+    PullPositions(GatewayContext context, QueueCalls queues, Rebalances rebalances, FilterSplits splits) {
+this.splits = splits;
         this.context = context;
         this.queues = queues;
         this.rebalances = rebalances;
@@ -62,16 +68,24 @@ final class PullPositions {
     }
 
     ReadFence fence(Pull pull, Topic topic) {
-        return ReadFence.newBuilder()
-                .setGroup(pull.group())
-                .setClassic(ClassicPull.newBuilder()
+        ClassicPull.Builder classic = ClassicPull.newBuilder()
                         .setClientId(pull.connection().clientId())
                         .setCommitOffset(pull.commitOffset())
                         .setBroadcast(pull.isBroadcast())
                         .setPrefetched(hasPrefetched(pull))
                         .setFromStart(
-                                pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition())))
-                .build();
+                                pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition()));
+        filters(pull).ifPresent(classic::setFilters);
+        return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
+    }
+
+    /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
+    boolean readsApart(Pull pull, Selector own) {
+        return filters(pull).filter(filters -> filters.getSplit() && filters.getOwn() == FilterSplits.id(own.filter())).isPresent();
+    }
+
+    private Optional<ClassicFilters> filters(Pull pull) {
+        return splits.of(pull.group(), pull.topic(), pull.member());
     }
 
     /** Whether the queue was created after the group had subscribed to its topic's name. */
@@ -178,7 +192,14 @@ final class PullPositions {
     }
 
     private CompletableFuture<ClassicQueueResponse> query(Pull pull, Topic topic) {
-        return queues.query(pull.exchange(), pull.group(), topic, pull.partition(), TIMEOUT);
+        return queues.call(pull.exchange(), request(pull, topic).build(), TIMEOUT);
+    }
+
+    private ClassicQueueRequest.Builder request(Pull pull, Topic topic) {
+        ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, pull.group(), topic, pull.partition())
+                .setClientId(pull.connection().clientId());
+        filters(pull).ifPresent(request::setFilters);
+        return request;
     }
 
     private static Fetched at(long offset, ClassicQueueResponse queue) {

@@ -61,14 +61,6 @@ final class QueueCalls {
                 });
     }
 
-    CompletableFuture<ClassicQueueResponse> query(
-            Exchange exchange, String group, Topic topic, int partition, Duration timeout) {
-        return call(
-                exchange,
-                request(ClassicAction.CLASSIC_QUERY, group, topic, partition).build(),
-                timeout);
-    }
-
     /** Completes once the connection's earlier requests have ended, or after the limit. */
     CompletableFuture<?> awaitEarlier(Exchange exchange, int limitMs) {
         Map<Queue, CompletableFuture<?>> last = pending.get(exchange.connection());

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.FilterCache;
+import io.raftmq.client.wire.proto.GroupMode;
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
 import io.raftmq.broker.filter.Filter;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The subscriptions of each group's live members, and the conflicts between them. Members divide a topic's queues, so a queue
- * stops at a message that only another member wants. Thread-safe.
+ * stops at a message that only another member wants, unless the topic is {@linkplain FilterSplits split}. Thread-safe.
  */
 final class Subscriptions {
 
@@ -114,6 +116,40 @@ final class Subscriptions {
         return departed;
     }
 
+    /** The live and awaited filters of a topic; may be empty if there is only one. */
+    Set<Filter> differing(String group, String topic) {
+        Conflict conflict = conflictsOf(group).get(topic);
+        var awaited = registered.apply(group).filter(known -> known.mode() != GroupMode.BROADCAST)
+                .map(known -> List.copyOf(known.sets().filtersOf(TopicNames.toNative(topic))))
+                .orElse(List.of());
+        if (awaited.size() <= 1 && (conflict == null || !conflict.ofFilters())) {
+            return Set.of();
+        }
+        Set<Filter> all = new HashSet<>();
+        awaited.forEach(text -> all.add(FilterCache.get(text)));
+        if (conflict != null) {
+            conflict.holders().keySet().forEach(selector -> all.add(selector.filter()));
+        }
+        return all;
+    }
+
+    static Optional<Selector> of(Member member, String topic) {
+        return member.consumer().getSubscriptionsList().stream()
+                .filter(subscription -> subscription.getTopic().equals(topic))
+                .findFirst()
+                .flatMap(Selector::ifValid);
+    }
+
+    static Set<String> splitTopics(List<Member> members) {
+        Map<String, Map<Selector, List<String>>> byTopic = holdersByTopic(sharing(members));
+        byTopic.values().removeIf(holders -> !isSplit(holders));
+        return byTopic.keySet();
+    }
+
+    private static boolean isSplit(Map<Selector, List<String>> holders) {
+        return FilterSplits.isSplit(holders.keySet().stream().map(Selector::filter).toList());
+    }
+
     /** The selectors of the members that divide queues, by native topic name. */
     Map<String, Set<Selector>> inUse(String group) {
         Map<String, Set<Selector>> byTopic = new TreeMap<>();
@@ -123,7 +159,7 @@ final class Subscriptions {
     }
 
     /** By member, the topics for which it lacks the one filter that covers all others. */
-    static Map<String, Set<String>> narrower(List<Member> members) {
+    static Map<String, Set<String>> narrower(List<Member> members, Set<String> splitTopics) {
         Map<String, Set<String>> narrower = new HashMap<>();
         holdersByTopic(sharing(members)).forEach((topic, holders) -> {
             Selector widest = holders.keySet().stream()
@@ -131,7 +167,7 @@ final class Subscriptions {
                             holders.keySet().stream().map(Selector::filter).allMatch(one.filter()::covers))
                     .findFirst()
                     .orElse(null);
-            if (widest != null) {
+            if (widest != null && !splitTopics.contains(topic)) {
                 holders.remove(widest);
                 holders.values().stream()
                         .flatMap(List::stream)
@@ -232,7 +268,7 @@ final class Subscriptions {
     private static String text(String topic, Map<Selector, List<String>> holders, int missing) {
         if (holders.size() == 1) {
             return "topic " + quote(topic) + ": " + missing
-                    + " of the members do not subscribe to it, but may get its retries, and with pull consumers some queues may stay unread;"
+                    + " of the members do not subscribe to it, but may get its retries;"
                     + " subscribe all members to the same topics";
         }
         return holders.entrySet().stream()
@@ -243,6 +279,6 @@ final class Subscriptions {
                         Collectors.joining(
                                 ", but ",
                                 "topic " + quote(topic) + ": ",
-                                "; a queue stops at a message that only another member wants; use the same filter in all members"));
+                                "; messages can be delayed or repeated; use the same filter in all members, or a group for each filter"));
     }
 }

@@ -110,7 +110,7 @@ class SubscriptionsTest {
     @Test
     void theWidestFilterTakesOverWhenADifferenceLasts() {
         AtomicLong nanos = new AtomicLong();
-        Cohorts cohorts = new Cohorts(nanos::get);
+        Cohorts cohorts = new Cohorts(nanos::get, () -> true);
         join("old-1", "t", "a");
         join("old-2", "t", "a");
         join("canary", "t", "a || b");
@@ -121,6 +121,7 @@ class SubscriptionsTest {
         assertThat(cohorts.peers("g", "canary")).contains(List.of("canary"));
         assertThat(cohorts.standsBy("g", "canary", "t")).isFalse();
         assertThat(cohorts.standsBy("g", "old-1", "t")).isTrue();
+assertThat(cohorts.yields("g", "old-1", "t")).isTrue();
 
         join("unrelated", "t", "c");
         cohorts.changed("g", members);

@@ -133,6 +133,24 @@ class DeliveryContractTest {
 
     @ParameterizedTest
     @MethodSource("libraries")
+    void membersMayDifferInTheirFiltersForGood(Library library) throws Exception {
+        assumeTrue(site.isRaftMq(), "RocketMQ does not promise this");
+        start(library, "paid");
+        AutoCloseable refunds = start(library, "refunded");
+        List<String> sent = send(topic, "paid");
+        sent.addAll(send(topic, "refunded"));
+        sent.addAll(send(topic, "paid"));
+        expect(sent);
+
+        stop(refunds);
+        List<String> missed = send(topic, "refunded");
+        missed.addAll(send(topic, "paid"));
+        start(library, "refunded");
+        expect(missed);
+    }
+
+    @ParameterizedTest
+    @MethodSource("libraries")
     void aFilterInAnotherSpellingIsTheSameFilter(Library library) throws Exception {
         List<String> second = new CopyOnWriteArrayList<>();
         start(library, "paid || refunded");

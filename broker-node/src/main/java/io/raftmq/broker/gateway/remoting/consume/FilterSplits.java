@@ -1,0 +1,83 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.client.wire.proto.ClassicFilters;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's topic is split while it has two filters of which neither covers the other. Each filter then reads all queues at its own
+ * position, and requests tell the partitions which filter they are for. Thread-safe.
+ */
+final class FilterSplits {
+    /** A member that ends a split by changing its filter has to be moved to that filter's position. */
+    private static final long LINGER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Subscriptions subscriptions;
+    private final BooleanSupplier enabled;
+    private final LongSupplier nanos;
+
+    /** By group and topic. */
+    private final Map<List<String>, Long> lastSplit = new ConcurrentHashMap<>();
+
+    FilterSplits(Subscriptions subscriptions, BooleanSupplier enabled, LongSupplier nanos) {
+        this.subscriptions = subscriptions;
+        this.enabled = enabled;
+        this.nanos = nanos;
+    }
+
+    static boolean isSplit(Collection<Filter> filters) {
+        return filters.stream()
+                .anyMatch(one -> filters.stream()
+                        .anyMatch(other -> !one.equals(other) && !one.covers(other) && !other.covers(one)));
+    }
+
+    /**
+     * Empty if the members agree.
+     *
+     * @param member null if the client is not known as one
+     */
+    Optional<ClassicFilters> of(String group, String topic, @Nullable Member member) {
+        Set<Filter> all = subscriptions.differing(group, topic);
+        if ((all.isEmpty() && (lastSplit.isEmpty() || !lastSplit.containsKey(List.of(group, topic))))
+                || !enabled.getAsBoolean()
+                || (member != null && member.consumer().getBroadcast())) {
+            return Optional.empty();
+        }
+        ClassicFilters.Builder filters = ClassicFilters.newBuilder().setSplit(isSplit(all));
+        if (filters.getSplit()) {
+            lastSplit.put(List.of(group, topic), nanos.getAsLong());
+        }
+        if (member == null) {
+            return Optional.of(filters.build());
+        }
+        Filter own = Subscriptions.of(member, topic).map(Selector::filter).orElse(null);
+        if (own == null) {
+            // A pull consumer need not subscribe, whereas a push consumer has just unsubscribed.
+            return GroupAccess.isPush(member) ? Optional.of(filters.build()) : Optional.empty();
+        }
+        all.stream().filter(other -> !own.equals(other) && !own.covers(other)).forEach(other -> filters.addOthers(id(other)));
+        return Optional.of(filters.setOwn(id(own)).build());
+    }
+
+    void evict() {
+        lastSplit.values().removeIf(at -> nanos.getAsLong() - at > LINGER_NANOS);
+    }
+
+    /** The same on all nodes, and never 0. */
+    static long id(Filter filter) {
+        return UUID.nameUUIDFromBytes(filter.normalForm().getBytes(UTF_8)).getLeastSignificantBits();
+    }
+}
