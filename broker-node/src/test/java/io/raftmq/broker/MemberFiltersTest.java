@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.ConsumeResult;
@@ -154,6 +155,20 @@ class MemberFiltersTest {
             }
             Nodes.await("the rest", () -> got.contains("a2"));
             assertThat(got).containsExactly("a1", "b1", "a2");
+        }
+    }
+
+    @Test
+    void partitionsGoToTheWidestFilterAndAnUnrelatedOneIsRefused() throws Exception {
+        List<String> got = new CopyOnWriteArrayList<>();
+        try (PushConsumer owner = exclusive("a", got);
+                PushConsumer unrelated = exclusive("b", got);
+                PushConsumer wider = exclusive("a || b", got)) {
+            owner.start();
+            assertThatThrownBy(unrelated::start).hasMessageContaining("cannot share partitions");
+            wider.start();
+            send(null, "b1", "a1");
+            Nodes.await("both", () -> got.containsAll(List.of("b1", "a1")));
         }
     }
 

@@ -102,7 +102,21 @@ final class SqlFilter implements Filter {
 
     @Override
     public String normalForm() {
-        return "sql:" + normalForm;
+        return "sql:" + text(normalForm);
+    }
+
+    /** Sets are sorted, since their order differs between JVMs. */
+    private static String text(Object form) {
+        if (form instanceof Unordered unordered) {
+            return unordered.operator() + text(unordered.parts());
+        } else if (form instanceof Predicate.InTexts in) {
+            return text(List.of("IN", in.property(), in.texts(), in.negated()));
+        } else if (form instanceof Set<?> set) {
+            return set.stream().map(SqlFilter::text).sorted().toList().toString();
+        } else if (form instanceof List<?> list) {
+            return list.stream().map(SqlFilter::text).toList().toString();
+        }
+        return form.toString().length() + ":" + form;
     }
 
     @Override

@@ -83,6 +83,9 @@ final class GroupRules {
         } else {
             checkRollback(group, request, wanted, memory, now);
             group = change.subscribe(request, wanted, image);
+            if (group.isAssigned()) {
+                OwnerFilterRules.check(group, request, memory.members().current(group, now), memory.members().use(name, now));
+            }
         }
         if (known != null && known.subscribedChars() < group.subscribedChars()) {
             checkRoom(group, image);
@@ -97,6 +100,7 @@ final class GroupRules {
         long version = group.sets().versionOf(wanted);
         memory.members().seen(name, member, version, orderly, now);
         change.accept(group);
+OwnerFilterRules.remember(request, memory.members().use(name, now));
         Map<GroupId, Long> released =
                 AssignmentRules.released(request.getReleasedList(), member, image.assignment(group));
         List<MetaRecord> records = new ArrayList<>();

@@ -48,7 +48,7 @@ final class SubscriptionDifferences {
                     "topic " + topic + ": " + inUse.get(1) + ", but " + inUse.get(0)
                             + (shared
                                     ? "; each message goes to one member whose filter matches it"
-                                    : "; a partition stops at a message that only another member wants; use the same filter in all members"));
+                                    : "; only members with the widest filter get partitions; use the same filter in all members"));
         }
         if (!group.classic() && subscribers < use.members().size()) {
             lines.add("topic " + topic + ": " + subscribers + " of "

@@ -19,6 +19,8 @@ final class SubscriptionUse {
     /** Those whose time was started again since their last use. */
     private final Set<TopicFilter> extended = new HashSet<>();
 
+    private final Map<TopicFilter, Set<TopicFilter>> wider = new HashMap<>();
+
     private long knownSince;
     private long activeSince;
 
@@ -60,6 +62,17 @@ final class SubscriptionUse {
     void retainSubscriptions(SubscriptionSets sets) {
         lastUsed.keySet().removeIf(each -> !sets.filtersOf(each.topic()).contains(each.filter()));
         extended.retainAll(lastUsed.keySet());
+        wider.keySet().retainAll(lastUsed.keySet());
+        wider.values().forEach(filters -> filters.retainAll(lastUsed.keySet()));
+    }
+
+    void covers(TopicFilter wide, TopicFilter narrow) {
+        wider.computeIfAbsent(narrow, key -> new HashSet<>()).add(wide);
+    }
+
+    /** Whether one of the members is known to have a wider filter. */
+    boolean isCovered(TopicFilter subscription, Set<String> members) {
+        return wider.getOrDefault(subscription, Set.of()).stream().flatMap(wide -> membersWith(wide).stream()).anyMatch(members::contains);
     }
 
     /** Empty if the member is not known. */

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Divides the partitions of an assigned group's topics among the members that subscribe to them. */
+/** Divides the partitions of an assigned group's topics among the members that subscribe to them with the widest filter. */
 final class WantedOwners {
     private WantedOwners() {}
 
@@ -58,6 +58,7 @@ final class WantedOwners {
         for (String name : group.subscriptions().keySet()) {
             List<TopicFilter> filters = group.sets().filtersOf(name).stream()
                     .map(filter -> new TopicFilter(name, filter))
+.filter(filter -> !use.isCovered(filter, members))
                     .toList();
             SortedSet<String> subscribers = new TreeSet<>(members);
             subscribers.removeIf(

@@ -38,6 +38,8 @@ public final class ClassicDecider {
     /** The groups whose filters read side by side. */
     private final Map<String, FilterPositions> splits = new HashMap<>();
 
+    private final StaleCommits stale = new StaleCommits();
+
     /**
      * @param groupMs group time
      * @param leadingMs time since this leader took over, by the monotonic clock
@@ -72,6 +74,11 @@ public final class ClassicDecider {
             return refused;
         }
         ClassicQueue queue = find(name);
+        if (request.getMovedFrom() > 0) {
+            stale.moved(name, request.getMovedFrom(), now.leadingMs());
+        } else if (request.getAction() == ClassicAction.CLASSIC_SEEK && stale.ignores(name, request.getOffset(), now.leadingMs())) {
+            return unchanged(name, queue, now);
+        }
         FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
         if (split != null) {
             return decideSplit(request, split, queue, version, now);

@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.metadata;
 
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.filter.SubscriptionCheck;
@@ -39,6 +41,10 @@ final class SubscribeHandler implements ApiHandler {
                 call.fail(ErrorCode.BAD_FILTER, problem);
                 return;
             }
+            subscription.clearWider().clearNarrower().clearUnrelated();
+            if (group != null && group.isAssigned()) {
+                compare(subscription, group);
+            }
         }
         if (request.getStandby() && group != null && group.classic()) {
             refusals.report(new Refusal(
@@ -51,5 +57,24 @@ final class SubscribeHandler implements ApiHandler {
                     "Stop them, and it continues at their positions."));
         }
         metadataGroup.submit(call, request.build());
+    }
+
+    private static void compare(Subscription.Builder subscription, ConsumerGroup group) {
+        Filter own = subscription.getFilter().isEmpty() ? Filter.ALL : FilterCache.get(subscription.getFilter());
+        for (String text : group.sets().filtersOf(subscription.getTopic())) {
+            if (SubscriptionCheck.problem(subscription.getTopic(), text) != null) {
+                continue;
+            }
+            Filter other = FilterCache.get(text);
+            boolean covers = own.covers(other);
+            boolean covered = other.covers(own);
+            if (covers && !covered) {
+                subscription.addNarrower(text);
+            } else if (covered && !covers) {
+                subscription.addWider(text);
+            } else if (!covers) {
+                subscription.addUnrelated(text);
+            }
+        }
     }
 }

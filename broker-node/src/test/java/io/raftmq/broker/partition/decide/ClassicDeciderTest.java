@@ -125,6 +125,23 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void commitsFromBeforeAMoveAreIgnored() {
+        for (boolean goesBack : new boolean[] {true, false}) {
+            reset(1);
+            p.committed(p.leader.classic().decide(ClassicQueueRequest.newBuilder().setGroup("g").setMovedFrom(8).build(), 1, now()));
+            assertThat(pull("a", 1, 0)).isNull();
+            assertThat(commit(CLASSIC_SEEK, 7)).isEqualTo(1);
+            assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);
+            if (goesBack) {
+                assertThat(commit(CLASSIC_SEEK, 3)).isEqualTo(3);
+            } else {
+                leadingMs += StaleCommits.DOUBT_MS;
+            }
+            assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(8);
+        }
+    }
+
+    @Test
     void onlyASeekGoesBack() {
         assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(-1);
         assertThat(commit(CLASSIC_ADVANCE, 6)).isEqualTo(6);

@@ -1,5 +1,8 @@
 package io.raftmq.rocketmq;
 
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import java.util.concurrent.CopyOnWriteArrayList;
 import static io.raftmq.rocketmq.Clients.await;
 import static io.raftmq.rocketmq.Clients.bodies;
 import static io.raftmq.rocketmq.Clients.collect;
@@ -137,6 +140,25 @@ class GroupsTest {
         old.shutdown();
 
         await("the message that was held back", () -> bodies(ofWider).containsAll(onlyForWider));
+    }
+
+    @Test
+    void orderlyMembersWithUnrelatedTagsEachGetTheirs() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "RocketMQ filters by the last heartbeat, and loses messages");
+        TestTopic topic = TestTopic.create(clients, 2);
+        String group = name("split");
+        List<MessageExt> received = new CopyOnWriteArrayList<>();
+        for (String tag : List.of("a", "b")) {
+            DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), tag);
+            consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+                received.addAll(messages);
+                return ConsumeOrderlyStatus.SUCCESS;
+            });
+            consumer.start();
+        }
+        List<String> sent = new ArrayList<>(topic.sendToAll("a"));
+        sent.addAll(topic.sendToAll("b"));
+        await("all messages", () -> bodies(received).containsAll(sent));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import java.util.function.BiConsumer;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,16 @@ final class ConnectionMemory<K, V> {
 
     private final Map<ClientConnection, Map<K, V>> connections = new ConcurrentHashMap<>();
     private final AtomicInteger entries = new AtomicInteger();
+    private final BiConsumer<K, V> closed;
+
+    ConnectionMemory() {
+        this((key, value) -> {});
+    }
+
+    /** @param closed gets the entries of a connection that has ended */
+    ConnectionMemory(BiConsumer<K, V> closed) {
+        this.closed = closed;
+    }
 
     @Nullable
     V get(ClientConnection connection, K key) {
@@ -33,8 +44,11 @@ final class ConnectionMemory<K, V> {
         if (own == null) {
             own = new LinkedHashMap<>(SHARE, 0.75f, true);
             connections.put(connection, own);
-            connection.onClose(() -> entries.addAndGet(
-                    -Objects.requireNonNull(connections.remove(connection)).size()));
+            connection.onClose(() -> {
+Map<K, V> last = Objects.requireNonNull(connections.remove(connection));
+entries.addAndGet(-last.size());
+last.forEach(closed);
+});
         }
         if (own.put(key, value) == null && entries.incrementAndGet() > MAX_ENTRIES && own.size() > SHARE) {
             remove(connection, own.keySet().iterator().next());

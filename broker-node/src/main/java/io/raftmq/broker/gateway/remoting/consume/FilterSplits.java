@@ -59,6 +59,9 @@ final class FilterSplits {
         ClassicFilters.Builder filters = ClassicFilters.newBuilder().setSplit(isSplit(all));
         if (filters.getSplit()) {
             lastSplit.put(List.of(group, topic), nanos.getAsLong());
+        } else if (all.size() > 1 && lastSplit.containsKey(List.of(group, topic))) {
+            // The remaining filters are still at different positions, which a new leader would not know.
+            filters.setSplit(true);
         }
         if (member == null) {
             return Optional.of(filters.build());

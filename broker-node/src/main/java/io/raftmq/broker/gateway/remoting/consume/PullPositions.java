@@ -32,7 +32,10 @@ final class PullPositions {
     private final QueueCalls queues;
     private final Rebalances rebalances;
     private final FilterSplits splits;
-    private final ConnectionMemory<Key, Position> positions = new ConnectionMemory<>();
+    private final ClosedPositions<Place> closed = new ClosedPositions<>();
+    private final ConnectionMemory<Key, Position> positions = new ConnectionMemory<>((key, position) -> closed.add(new Place(key, position.next()), position.topicUid()));
+
+    private record Place(Key queue, long offset) {}
 
     private record Key(String group, String topic, int partition) {
         Key(Pull pull) {
@@ -61,8 +64,10 @@ this.splits = splits;
     boolean admit(Pull pull, Topic topic) {
         Position last = last(pull);
         if (last == null || (last.topicUid() != topic.uid() && pull.offset() == 0)) {
-            note(pull, new Position(topic.uid(), pull.offset(), 0, 0, Step.REQUESTED));
-            return true;
+            boolean resumes = pull.offset() > 0 && pull.isBroadcast() && positions.get(pull.connection(), new Key(pull)) == null;
+            long uid = resumes ? closed.take(new Place(new Key(pull), pull.offset()), topic.uid()) : topic.uid();
+            note(pull, new Position(uid, pull.offset(), 0, 0, Step.REQUESTED));
+            return uid == topic.uid();
         }
         return last.topicUid() == topic.uid();
     }
@@ -147,7 +152,15 @@ this.splits = splits;
      * @param recreated the offset is known to be of a deleted topic
      */
     CompletableFuture<Command> move(Pull pull, Topic topic, boolean recreated) {
-        return query(pull, topic).thenApply(queue -> {
+        ClassicQueueRequest.Builder request = request(pull, topic);
+        if (pull.followsResponses() && !pull.isPush() && !pull.isBroadcast()) {
+            request.setMovedFrom(pull.offset());
+            if (recreated) {
+                // It may have committed its old offset to the new topic already.
+                request.setAction(ClassicAction.CLASSIC_SEEK).setOffset(0);
+            }
+        }
+        return queues.call(pull.exchange(), request.build(), TIMEOUT).thenApply(queue -> {
             boolean reset = queue.getResetPending() && !pull.isBroadcast();
             long wanted = pull.offset();
             if (reset) {

@@ -129,6 +129,13 @@ assertThat(cohorts.yields("g", "old-1", "t")).isTrue();
     }
 
     @Test
+    void aFiltersIdDoesNotDependOnItsSpelling() {
+        long id = FilterSplits.id(Selector.of("SQL92", "a > 1 AND b IN ('Aa', 'BB')").filter());
+        assertThat(FilterSplits.id(Selector.of("SQL92", "b in ('BB','Aa') and a>1").filter())).isEqualTo(id);
+        assertThat(FilterSplits.id(Selector.of("SQL92", "a > 2 AND b IN ('Aa', 'BB')").filter())).isNotEqualTo(id);
+    }
+
+    @Test
     void differentTopicsAreReported() {
         Member first = join("one", "t", "a");
         join("two", "u", "a");
