@@ -187,7 +187,10 @@ class ClassicDeliveryTest {
     void aMovedLitePullConsumerDoesNotCommitItsOldOffset() throws Exception {
         create("moved", 2);
         ClassicMember lite = connect(1, "a", "rewound", "moved");
-        lite.ask(34, Map.of(), "{'clientID':'a','consumerDataSet':[{'groupName':'rewound','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'moved'}]}]}");
+        lite.ask(
+                34,
+                Map.of(),
+                "{'clientID':'a','consumerDataSet':[{'groupName':'rewound','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'moved'}]}]}");
         assertThat(pull(registered(lite, "rewound"), 0, "sysFlag", "20").code()).isZero();
         client.admin().deleteTopic("moved");
         create("moved", MESSAGES);
@@ -199,7 +202,8 @@ class ClassicDeliveryTest {
 
     @Test
     void aBroadcastingConsumerThatReconnectsReadsARecreatedTopicFromItsStart() throws Exception {
-        String heartbeat = "{'clientID':'a','consumerDataSet':[{'groupName':'all','messageModel':'BROADCASTING','subscriptionDataSet':[{'topic':'news'}]}]}";
+        String heartbeat =
+                "{'clientID':'a','consumerDataSet':[{'groupName':'all','messageModel':'BROADCASTING','subscriptionDataSet':[{'topic':'news'}]}]}";
         create("news", 2);
         ClassicMember before = connect(1, "a", "all", "news");
         ClassicMember after = connect(1, "a", "all", "news");
@@ -258,15 +262,18 @@ class ClassicDeliveryTest {
         create("tagged", 0);
         ClassicMember a = connect(1, "a", "split", "tagged");
         ClassicMember b = connect(1, "b", "split", "tagged");
-        String heartbeat = "{'clientID':'%1$s','consumerDataSet':[{'groupName':'split','subscriptionDataSet':[{'topic':'tagged','subString':'%1$s'}]}]}";
+        String heartbeat =
+                "{'clientID':'%1$s','consumerDataSet':[{'groupName':'split','subscriptionDataSet':[{'topic':'tagged','subString':'%1$s'}]}]}";
         a.ask(34, Map.of(), heartbeat.formatted("a"));
         b.ask(34, Map.of(), heartbeat.formatted("b"));
         send(a, 310, "tagged", "TAGS\u0001b");
         send(a, 310, "tagged", "TAGS\u0001a");
-        assertThat(new String(decided(() -> b.ask(38, Map.of(), "")).body(), UTF_8)).contains("[\"b\"]");
+        assertThat(new String(decided(() -> b.ask(38, Map.of(), "")).body(), UTF_8))
+                .contains("[\"b\"]");
 
         for (ClassicMember each : List.of(a, b)) {
-            assertThat(decided(() -> each.ask(14, Map.of(), "")).number("offset")).isZero();
+            assertThat(decided(() -> each.ask(14, Map.of(), "")).number("offset"))
+                    .isZero();
             assertThat(each.lock("raftmq")).isTrue();
             Command pulled = pull(each, 0);
             assertThat(pulled.code()).isZero();
@@ -277,7 +284,8 @@ class ClassicDeliveryTest {
 
     @Test
     void pullConsumersWithOverlappingTopicsLeaveNoQueueUnread() throws Exception {
-        String heartbeat = "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'orders','subVersion':%d}%s]}]}";
+        String heartbeat =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'orders','subVersion':%d}%s]}]}";
         for (boolean lite : List.of(true, false)) {
             String group = "overlap-" + lite;
             ClassicMember old = connect(1, "old", group, TOPIC);
@@ -285,9 +293,12 @@ class ClassicDeliveryTest {
             old.ask(34, Map.of(), heartbeat.formatted("old", group, lite ? 1 : 0, ""));
             wider.ask(34, Map.of(), heartbeat.formatted("new", group, lite ? 1 : 0, ",{'topic':'other'}"));
 
-            assertThat(new String(decided(() -> wider.ask(38, Map.of(), "")).body(), UTF_8)).contains("[\"new\"]");
+            assertThat(new String(decided(() -> wider.ask(38, Map.of(), "")).body(), UTF_8))
+                    .contains("[\"new\"]");
             assertThat(pull(old, 0, "sysFlag", "4").code()).isZero();
-            Nodes.await("only a lite pull consumer stands by", () -> wider.pull(0).code() == (lite ? ResponseCode.PULL_RETRY_IMMEDIATELY : 0));
+            Nodes.await(
+                    "only a lite pull consumer stands by",
+                    () -> wider.pull(0).code() == (lite ? ResponseCode.PULL_RETRY_IMMEDIATELY : 0));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftmq.broker;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.Filter;

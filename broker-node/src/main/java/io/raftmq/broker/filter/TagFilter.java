@@ -84,7 +84,8 @@ final class TagFilter implements Filter {
 
     @Override
     public String normalForm() {
-        return "tags:" + tags.stream().sorted().map(tag -> tag.length() + ":" + tag).toList();
+        return "tags:"
+                + tags.stream().sorted().map(tag -> tag.length() + ":" + tag).toList();
     }
 
     @Override

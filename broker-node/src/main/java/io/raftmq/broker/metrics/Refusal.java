@@ -22,7 +22,7 @@ public record Refusal(
                 group,
                 topic,
                 "",
-                "the members have different filters, so a partition stops at a message that its owner does not want",
+                "the members have different filters, so messages can be delayed or repeated",
                 "Finish or roll back the deployment. To keep both filters, copy the group with raftmq group clone and use one group for each.");
     }
 

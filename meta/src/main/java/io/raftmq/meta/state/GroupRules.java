@@ -84,7 +84,11 @@ final class GroupRules {
             checkRollback(group, request, wanted, memory, now);
             group = change.subscribe(request, wanted, image);
             if (group.isAssigned()) {
-                OwnerFilterRules.check(group, request, memory.members().current(group, now), memory.members().use(name, now));
+                OwnerFilterRules.check(
+                        group,
+                        request,
+                        memory.members().current(group, now),
+                        memory.members().use(name, now));
             }
         }
         if (known != null && known.subscribedChars() < group.subscribedChars()) {
@@ -100,7 +104,7 @@ final class GroupRules {
         long version = group.sets().versionOf(wanted);
         memory.members().seen(name, member, version, orderly, now);
         change.accept(group);
-OwnerFilterRules.remember(request, memory.members().use(name, now));
+        OwnerFilterRules.remember(request, memory.members().use(name, now));
         Map<GroupId, Long> released =
                 AssignmentRules.released(request.getReleasedList(), member, image.assignment(group));
         List<MetaRecord> records = new ArrayList<>();

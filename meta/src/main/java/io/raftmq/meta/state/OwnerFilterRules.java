@@ -1,11 +1,11 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.MetaException;
-import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetaException;
+import io.raftmq.meta.model.TopicFilter;
 import java.util.Set;
 
 /**
@@ -45,6 +45,7 @@ final class OwnerFilterRules {
     }
 
     private static TopicFilter own(Subscription subscription) {
-        return new TopicFilter(subscription.getTopic(), subscription.getFilter().isEmpty() ? "*" : subscription.getFilter());
+        return new TopicFilter(
+                subscription.getTopic(), subscription.getFilter().isEmpty() ? "*" : subscription.getFilter());
     }
 }

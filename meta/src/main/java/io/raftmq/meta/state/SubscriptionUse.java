@@ -72,7 +72,9 @@ final class SubscriptionUse {
 
     /** Whether one of the members is known to have a wider filter. */
     boolean isCovered(TopicFilter subscription, Set<String> members) {
-        return wider.getOrDefault(subscription, Set.of()).stream().flatMap(wide -> membersWith(wide).stream()).anyMatch(members::contains);
+        return wider.getOrDefault(subscription, Set.of()).stream()
+                .flatMap(wide -> membersWith(wide).stream())
+                .anyMatch(members::contains);
     }
 
     /** Empty if the member is not known. */

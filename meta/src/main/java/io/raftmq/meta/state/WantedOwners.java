@@ -58,7 +58,7 @@ final class WantedOwners {
         for (String name : group.subscriptions().keySet()) {
             List<TopicFilter> filters = group.sets().filtersOf(name).stream()
                     .map(filter -> new TopicFilter(name, filter))
-.filter(filter -> !use.isCovered(filter, members))
+                    .filter(filter -> !use.isCovered(filter, members))
                     .toList();
             SortedSet<String> subscribers = new TreeSet<>(members);
             subscribers.removeIf(

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
@@ -9,6 +8,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
@@ -76,7 +76,8 @@ public final class ClassicDecider {
         ClassicQueue queue = find(name);
         if (request.getMovedFrom() > 0) {
             stale.moved(name, request.getMovedFrom(), now.leadingMs());
-        } else if (request.getAction() == ClassicAction.CLASSIC_SEEK && stale.ignores(name, request.getOffset(), now.leadingMs())) {
+        } else if (request.getAction() == ClassicAction.CLASSIC_SEEK
+                && stale.ignores(name, request.getOffset(), now.leadingMs())) {
             return unchanged(name, queue, now);
         }
         FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
@@ -99,14 +100,16 @@ public final class ClassicDecider {
         if (splits.size() > pipeline.limits().maxGroups()) {
             splits.keySet().removeIf(group -> opener.find(group) == null);
         }
-        FilterPositions split = filters.getSplit() ? splits.computeIfAbsent(name, key -> new FilterPositions(queue)) : splits.get(name);
+        FilterPositions split =
+                filters.getSplit() ? splits.computeIfAbsent(name, key -> new FilterPositions(queue)) : splits.get(name);
         if (split != null) {
             split.follow(queue, now.leadingMs());
         }
         return split;
     }
 
-    private Decision<ClassicQueue> decideSplit(ClassicQueueRequest request, FilterPositions split, ClassicQueue queue, long version, Now now) {
+    private Decision<ClassicQueue> decideSplit(
+            ClassicQueueRequest request, FilterPositions split, ClassicQueue queue, long version, Now now) {
         String client = request.getClientId();
         long own = request.getFilters().getOwn();
         boolean reader = split.isReader(client, own);
@@ -126,7 +129,8 @@ public final class ClassicDecider {
                     next = next.at(start);
                 } else if (reader
                         && !split.isFenced(client, own)
-                        && (!request.getOnlyIfHolder() || split.view(own, false).holder().equals(client))
+                        && (!request.getOnlyIfHolder()
+                                || split.view(own, false).holder().equals(client))
                         && (request.getAction() == ClassicAction.CLASSIC_SEEK || offset >= split.of(own))) {
                     if (isOutOfRange(request)) {
                         return outOfRange(request);
@@ -221,7 +225,8 @@ public final class ClassicDecider {
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
         ClassicQueue queue = busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
-        if (fence.getClassic().hasFilters() && (fence.getClassic().getFilters().getSplit() || splits.containsKey(name))) {
+        if (fence.getClassic().hasFilters()
+                && (fence.getClassic().getFilters().getSplit() || splits.containsKey(name))) {
             return busy != null ? busy : checkSplitPull(name, fence.getClassic(), offset, queue, now);
         }
         if (isFenced(name, fence.getClassic().getClientId(), queue, now)) {
@@ -242,7 +247,8 @@ public final class ClassicDecider {
     }
 
     /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
-    private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
+    private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(
+            String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
         FilterPositions split = split(name, pull.getFilters(), queue, now);
         long own = pull.getFilters().getOwn();
         if (split == null || own == 0) {
@@ -254,8 +260,10 @@ public final class ClassicDecider {
         if (split.isReader(pull.getClientId(), own)) {
             return null;
         }
-        if (offset != Math.max(split.of(own), applied.head.logStart()) || (queue.resetPending() && pull.getPrefetched())) {
-            return new Decision.Refused<>(ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
+        if (offset != Math.max(split.of(own), applied.head.logStart())
+                || (queue.resetPending() && pull.getPrefetched())) {
+            return new Decision.Refused<>(
+                    ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
         }
         if (queue.resetPending()) {
             store(name, queue.resetSeen(), 0, now);

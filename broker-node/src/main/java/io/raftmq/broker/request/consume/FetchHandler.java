@@ -90,7 +90,9 @@ final class FetchHandler implements ApiHandler {
     }
 
     private void commitWithPull(ReadFence fence, long offset, PartitionRuntime partition) {
-        if (fence.getClassic().getCommitOffset() > 0 || fence.getClassic().getFromStart() || fence.getClassic().hasFilters()) {
+        if (fence.getClassic().getCommitOffset() > 0
+                || fence.getClassic().getFromStart()
+                || fence.getClassic().hasFilters()) {
             long version = partitions.subscriptionVersion(fence.getGroup());
             partition.whileLeading(leader -> {
                 if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {

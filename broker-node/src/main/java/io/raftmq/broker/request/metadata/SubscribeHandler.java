@@ -1,8 +1,8 @@
 package io.raftmq.broker.request.metadata;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
-import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.filter.SubscriptionCheck;
 import io.raftmq.broker.metrics.HiddenRefusals;

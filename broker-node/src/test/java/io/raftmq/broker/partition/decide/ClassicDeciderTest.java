@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.client.wire.proto.ClassicFilters;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_ADVANCE;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_LOCK;
 import static io.raftmq.client.wire.proto.ClassicAction.CLASSIC_OVERWRITE;
@@ -14,6 +13,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -77,16 +77,29 @@ class ClassicDeciderTest {
     }
 
     private static ClassicFilters filter(int own) {
-        return ClassicFilters.newBuilder().setSplit(true).setOwn(own).addOthers(3 - own).build();
+        return ClassicFilters.newBuilder()
+                .setSplit(true)
+                .setOwn(own)
+                .addOthers(3 - own)
+                .build();
     }
 
     private ClassicQueue split(ClassicAction action, String client, int filter, long offset) {
-        ClassicQueueRequest request = ClassicQueueRequest.newBuilder().setGroup("g").setAction(action).setClientId(client).setOffset(offset).setFilters(filter(filter)).build();
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
+                .setGroup("g")
+                .setAction(action)
+                .setClientId(client)
+                .setOffset(offset)
+                .setFilters(filter(filter))
+                .build();
         return p.committed(p.leader.classic().decide(request, 1, now()));
     }
 
     private boolean mayPull(String client, int filter, long offset) {
-        ReadFence fence = ReadFence.newBuilder().setGroup("g").setClassic(ClassicPull.newBuilder().setClientId(client).setFilters(filter(filter))).build();
+        ReadFence fence = ReadFence.newBuilder()
+                .setGroup("g")
+                .setClassic(ClassicPull.newBuilder().setClientId(client).setFilters(filter(filter)))
+                .build();
         p.leader.classic().startWithPull(fence, offset, 1, now());
         var refused = p.leader.classic().checkPull(fence, offset, now());
         p.commitAll();
@@ -128,7 +141,15 @@ class ClassicDeciderTest {
     void commitsFromBeforeAMoveAreIgnored() {
         for (boolean goesBack : new boolean[] {true, false}) {
             reset(1);
-            p.committed(p.leader.classic().decide(ClassicQueueRequest.newBuilder().setGroup("g").setMovedFrom(8).build(), 1, now()));
+            p.committed(p.leader
+                    .classic()
+                    .decide(
+                            ClassicQueueRequest.newBuilder()
+                                    .setGroup("g")
+                                    .setMovedFrom(8)
+                                    .build(),
+                            1,
+                            now()));
             assertThat(pull("a", 1, 0)).isNull();
             assertThat(commit(CLASSIC_SEEK, 7)).isEqualTo(1);
             assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);

@@ -1,8 +1,5 @@
 package io.raftmq.rocketmq;
 
-import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
-import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
-import java.util.concurrent.CopyOnWriteArrayList;
 import static io.raftmq.rocketmq.Clients.await;
 import static io.raftmq.rocketmq.Clients.bodies;
 import static io.raftmq.rocketmq.Clients.collect;
@@ -12,7 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterEach;

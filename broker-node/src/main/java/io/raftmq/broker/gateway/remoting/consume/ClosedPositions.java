@@ -16,7 +16,10 @@ final class ClosedPositions<P> {
 
     /** If readers of several topics stopped at one place, all count as of the first, and at worst repeat messages. */
     synchronized void add(P place, long topicUid) {
-        places.merge(place, new Readers(topicUid, 1), (known, one) -> new Readers(Math.min(known.topicUid(), topicUid), known.count() + 1));
+        places.merge(
+                place,
+                new Readers(topicUid, 1),
+                (known, one) -> new Readers(Math.min(known.topicUid(), topicUid), known.count() + 1));
         if (places.size() > MAX_PLACES) {
             places.remove(places.keySet().iterator().next());
         }

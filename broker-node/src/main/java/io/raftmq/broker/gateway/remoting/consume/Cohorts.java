@@ -1,8 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import java.util.function.BooleanSupplier;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
-import io.raftmq.client.wire.proto.GatewaySubscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ final class Cohorts {
     private record Feed(String topic, Optional<Selector> selector) {}
 
     Cohorts(LongSupplier nanos, BooleanSupplier maySplit) {
-this.maySplit = maySplit;
+        this.maySplit = maySplit;
         this.nanos = nanos;
     }
 
@@ -70,7 +69,9 @@ this.maySplit = maySplit;
         }
         groups.compute(group, (name, before) -> divide(group, members, split, Map.of()));
         Map<String, Set<String>> narrower = Subscriptions.narrower(members, split);
-        Map<String, Cohort> later = narrower.isEmpty() || members.stream().anyMatch(Cohorts::choosesQueues) ? null : divide(group, members, split, narrower);
+        Map<String, Cohort> later = narrower.isEmpty() || members.stream().anyMatch(Cohorts::choosesQueues)
+                ? null
+                : divide(group, members, split, narrower);
         byFilter.compute(
                 group,
                 (name, before) -> later == null
@@ -93,10 +94,14 @@ this.maySplit = maySplit;
                     ? Set.of()
                     : member.consumer().getSubscriptionsList().stream()
                             .filter(each -> !GroupAccess.isPopRetryTopic(group, each.getTopic()))
-                            .map(each -> new Feed(each.getTopic(), split.contains(each.getTopic()) ? Selector.ifValid(each) : Optional.empty()))
+                            .map(each -> new Feed(
+                                    each.getTopic(),
+                                    split.contains(each.getTopic()) ? Selector.ifValid(each) : Optional.empty()))
                             .collect(Collectors.toSet());
             Set<String> left = narrower.getOrDefault(member.id(), Set.of());
-            byFeeds.computeIfAbsent(List.of(feeds, left), key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left)))
+            byFeeds.computeIfAbsent(
+                            List.of(feeds, left),
+                            key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left)))
                     .ids()
                     .add(member.id());
             if (choosesQueues(member)) {
@@ -128,7 +133,9 @@ this.maySplit = maySplit;
 
     /** Whether the member has to leave the topic, and its locks there, to a wider filter. */
     boolean yields(String group, String id, String topic) {
-        return cohort(group, id).filter(cohort -> cohort.narrowerTopics().contains(topic)).isPresent();
+        return cohort(group, id)
+                .filter(cohort -> cohort.narrowerTopics().contains(topic))
+                .isPresent();
     }
 
     /** The sorted ids of the members that this one divides its queues with; empty if these are all members. */

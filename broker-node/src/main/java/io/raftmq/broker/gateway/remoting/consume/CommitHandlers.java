@@ -1,7 +1,5 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.client.wire.proto.ClassicFilters;
-import java.util.Optional;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -12,6 +10,7 @@ import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
@@ -19,6 +18,7 @@ import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +50,9 @@ final class CommitHandlers {
             Rebalances rebalances,
             PushGroups pushGroups,
             Cohorts cohorts,
-FilterSplits splits, StalledResets resets) {
-this.splits = splits;
+            FilterSplits splits,
+            StalledResets resets) {
+        this.splits = splits;
         this.cohorts = cohorts;
         this.resets = resets;
         this.context = context;
@@ -165,7 +166,8 @@ this.splits = splits;
     }
 
     private Optional<ClassicFilters> filters(Exchange exchange, String group) {
-        return splits.of(group, exchange.request().text("topic"), context.clients().member(group, exchange.connection()));
+        return splits.of(
+                group, exchange.request().text("topic"), context.clients().member(group, exchange.connection()));
     }
 
     /** Tools wait for a response and consumers do not. A consumer that has just connected is taken to be like the latest members. */

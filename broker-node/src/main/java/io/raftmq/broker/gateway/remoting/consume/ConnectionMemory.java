@@ -1,12 +1,12 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import java.util.function.BiConsumer;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +45,10 @@ final class ConnectionMemory<K, V> {
             own = new LinkedHashMap<>(SHARE, 0.75f, true);
             connections.put(connection, own);
             connection.onClose(() -> {
-Map<K, V> last = Objects.requireNonNull(connections.remove(connection));
-entries.addAndGet(-last.size());
-last.forEach(closed);
-});
+                Map<K, V> last = Objects.requireNonNull(connections.remove(connection));
+                entries.addAndGet(-last.size());
+                last.forEach(closed);
+            });
         }
         if (own.put(key, value) == null && entries.incrementAndGet() > MAX_ENTRIES && own.size() > SHARE) {
             remove(connection, own.keySet().iterator().next());

@@ -1,10 +1,10 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import io.raftmq.broker.gateway.remoting.context.GatewayContext;
-import io.raftmq.broker.gateway.remoting.session.CommandTable;
 
 /** Registers the requests of consumers, and the heartbeats of all clients. */
 public final class ConsumeHandlers {
@@ -18,7 +18,8 @@ public final class ConsumeHandlers {
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions);
         PushGroups pushGroups = new PushGroups(System::nanoTime);
-        BooleanSupplier maySplit = () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
+        BooleanSupplier maySplit =
+                () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
         Cohorts cohorts = new Cohorts(System::nanoTime, maySplit);
         FilterSplits splits = new FilterSplits(subscriptions, maySplit, System::nanoTime);
         context.every(Duration.ofSeconds(5), context.node().loops().next(), splits::evict);
@@ -41,7 +42,12 @@ public final class ConsumeHandlers {
         OffsetHandlers.register(table, context);
         AssignmentHandlers.register(table, context, membership);
         PullHandler pull = new PullHandler(
-                context, subscriptions, versions, cohorts, new PullPositions(context, queues, rebalances, splits), readAhead);
+                context,
+                subscriptions,
+                versions,
+                cohorts,
+                new PullPositions(context, queues, rebalances, splits),
+                readAhead);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
     }

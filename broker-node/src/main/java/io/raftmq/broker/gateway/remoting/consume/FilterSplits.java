@@ -71,7 +71,9 @@ final class FilterSplits {
             // A pull consumer need not subscribe, whereas a push consumer has just unsubscribed.
             return GroupAccess.isPush(member) ? Optional.of(filters.build()) : Optional.empty();
         }
-        all.stream().filter(other -> !own.equals(other) && !own.covers(other)).forEach(other -> filters.addOthers(id(other)));
+        all.stream()
+                .filter(other -> !own.equals(other) && !own.covers(other))
+                .forEach(other -> filters.addOthers(id(other)));
         return Optional.of(filters.setOwn(id(own)).build());
     }
 

@@ -43,7 +43,12 @@ final class Heartbeats {
                 .setGroup(name(consumer, "groupName"))
                 .setConsumeType(consumer.path("consumeType").asText("CONSUME_PASSIVELY"))
                 // Other pull consumers give their subscriptions no version.
-                .setLitePull(consumer.path("consumeType").asText().equals("CONSUME_ACTIVELY") && consumer.path("subscriptionDataSet").path(0).path("subVersion").asLong() > 0)
+                .setLitePull(consumer.path("consumeType").asText().equals("CONSUME_ACTIVELY")
+                        && consumer.path("subscriptionDataSet")
+                                        .path(0)
+                                        .path("subVersion")
+                                        .asLong()
+                                > 0)
                 .setBroadcast(consumer.path("messageModel").asText().equals("BROADCASTING"))
                 .setConsumeFrom(consumer.path("consumeFromWhere").asText("CONSUME_FROM_LAST_OFFSET"))
                 .addAllSubscriptions(subscriptions.values())

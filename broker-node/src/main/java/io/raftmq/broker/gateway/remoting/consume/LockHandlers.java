@@ -36,7 +36,7 @@ final class LockHandlers {
     private final QueueCalls queues;
     private final Rebalances rebalances;
     private final ReadAhead readAhead;
-private final Cohorts cohorts;
+    private final Cohorts cohorts;
     private final FilterSplits splits;
     private final StalledResets resets;
 
@@ -50,9 +50,11 @@ private final Cohorts cohorts;
             QueueCalls queues,
             Rebalances rebalances,
             ReadAhead readAhead,
-Cohorts cohorts, FilterSplits splits, StalledResets resets) {
-this.cohorts = cohorts;
-this.splits = splits;
+            Cohorts cohorts,
+            FilterSplits splits,
+            StalledResets resets) {
+        this.cohorts = cohorts;
+        this.splits = splits;
         this.resets = resets;
         this.context = context;
         this.queues = queues;
@@ -112,14 +114,20 @@ this.splits = splits;
                             return CompletableFuture.completedFuture(
                                     queue.id() == 0 && TopicNames.isImplicit(queue.topic()));
                         }
-                        if (action == ClassicAction.CLASSIC_LOCK && cohorts.yields(batch.group(), batch.client(), queue.topic())) {
+                        if (action == ClassicAction.CLASSIC_LOCK
+                                && cohorts.yields(batch.group(), batch.client(), queue.topic())) {
                             // Its listener may still be running, so the lock is left to expire.
                             return CompletableFuture.completedFuture(false);
                         }
-                        ClassicQueueRequest.Builder builder = QueueCalls.request(action, batch.group(), topic.get(), queue.id())
+                        ClassicQueueRequest.Builder builder = QueueCalls.request(
+                                        action, batch.group(), topic.get(), queue.id())
                                 .setClientId(batch.client());
-splits.of(batch.group(), queue.topic(), context.clients().member(batch.group(), batch.client())).ifPresent(builder::setFilters);
-ClassicQueueRequest request = builder.build();
+                        splits.of(
+                                        batch.group(),
+                                        queue.topic(),
+                                        context.clients().member(batch.group(), batch.client()))
+                                .ifPresent(builder::setFilters);
+                        ClassicQueueRequest request = builder.build();
                         return queues.call(exchange, request, timeout).thenApply(state -> {
                             resets.observe(exchange, topic.get(), request, state);
                             return state.getLockHolder().equals(batch.client());

@@ -135,7 +135,9 @@ final class PullHandler implements CommandHandler {
                 : versions.unannounced(pull);
         PullFilter filter = subscriptions.filter(
                 pull.group(), pull.topic(), context.clients().member(pull.group(), pull.connection()), sent);
-return !filter.others().isEmpty() && positions.readsApart(pull, filter.own()) ? PullFilter.of(filter.own()) : filter;
+        return !filter.others().isEmpty() && positions.readsApart(pull, filter.own())
+                ? PullFilter.of(filter.own())
+                : filter;
     }
 
     private CompletableFuture<Command> fetched(

@@ -1,20 +1,20 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.client.wire.proto.ClassicFilters;
-import java.util.Optional;
-import io.raftmq.client.wire.proto.ClassicAction;
-import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
 import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ final class PullPositions {
     private final Rebalances rebalances;
     private final FilterSplits splits;
     private final ClosedPositions<Place> closed = new ClosedPositions<>();
-    private final ConnectionMemory<Key, Position> positions = new ConnectionMemory<>((key, position) -> closed.add(new Place(key, position.next()), position.topicUid()));
+    private final ConnectionMemory<Key, Position> positions =
+            new ConnectionMemory<>((key, position) -> closed.add(new Place(key, position.next()), position.topicUid()));
 
     private record Place(Key queue, long offset) {}
 
@@ -54,7 +55,7 @@ final class PullPositions {
     private record Position(long topicUid, long next, long min, long max, Step step) {}
 
     PullPositions(GatewayContext context, QueueCalls queues, Rebalances rebalances, FilterSplits splits) {
-this.splits = splits;
+        this.splits = splits;
         this.context = context;
         this.queues = queues;
         this.rebalances = rebalances;
@@ -64,7 +65,8 @@ this.splits = splits;
     boolean admit(Pull pull, Topic topic) {
         Position last = last(pull);
         if (last == null || (last.topicUid() != topic.uid() && pull.offset() == 0)) {
-            boolean resumes = pull.offset() > 0 && pull.isBroadcast() && positions.get(pull.connection(), new Key(pull)) == null;
+            boolean resumes =
+                    pull.offset() > 0 && pull.isBroadcast() && positions.get(pull.connection(), new Key(pull)) == null;
             long uid = resumes ? closed.take(new Place(new Key(pull), pull.offset()), topic.uid()) : topic.uid();
             note(pull, new Position(uid, pull.offset(), 0, 0, Step.REQUESTED));
             return uid == topic.uid();
@@ -74,19 +76,20 @@ this.splits = splits;
 
     ReadFence fence(Pull pull, Topic topic) {
         ClassicPull.Builder classic = ClassicPull.newBuilder()
-                        .setClientId(pull.connection().clientId())
-                        .setCommitOffset(pull.commitOffset())
-                        .setBroadcast(pull.isBroadcast())
-                        .setPrefetched(hasPrefetched(pull))
-                        .setFromStart(
-                                pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition()));
+                .setClientId(pull.connection().clientId())
+                .setCommitOffset(pull.commitOffset())
+                .setBroadcast(pull.isBroadcast())
+                .setPrefetched(hasPrefetched(pull))
+                .setFromStart(pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition()));
         filters(pull).ifPresent(classic::setFilters);
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
     }
 
     /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
     boolean readsApart(Pull pull, Selector own) {
-        return filters(pull).filter(filters -> filters.getSplit() && filters.getOwn() == FilterSplits.id(own.filter())).isPresent();
+        return filters(pull)
+                .filter(filters -> filters.getSplit() && filters.getOwn() == FilterSplits.id(own.filter()))
+                .isPresent();
     }
 
     private Optional<ClassicFilters> filters(Pull pull) {
@@ -209,7 +212,8 @@ this.splits = splits;
     }
 
     private ClassicQueueRequest.Builder request(Pull pull, Topic topic) {
-        ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, pull.group(), topic, pull.partition())
+        ClassicQueueRequest.Builder request = QueueCalls.request(
+                        ClassicAction.CLASSIC_QUERY, pull.group(), topic, pull.partition())
                 .setClientId(pull.connection().clientId());
         filters(pull).ifPresent(request::setFilters);
         return request;

@@ -1,10 +1,9 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.broker.filter.FilterCache;
-import io.raftmq.client.wire.proto.GroupMode;
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
 import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
@@ -13,6 +12,7 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GatewaySubscription;
+import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,7 +119,9 @@ final class Subscriptions {
     /** The live and awaited filters of a topic; may be empty if there is only one. */
     Set<Filter> differing(String group, String topic) {
         Conflict conflict = conflictsOf(group).get(topic);
-        var awaited = registered.apply(group).filter(known -> known.mode() != GroupMode.BROADCAST)
+        var awaited = registered
+                .apply(group)
+                .filter(known -> known.mode() != GroupMode.BROADCAST)
                 .map(known -> List.copyOf(known.sets().filtersOf(TopicNames.toNative(topic))))
                 .orElse(List.of());
         if (awaited.size() <= 1 && (conflict == null || !conflict.ofFilters())) {
@@ -147,7 +149,8 @@ final class Subscriptions {
     }
 
     private static boolean isSplit(Map<Selector, List<String>> holders) {
-        return FilterSplits.isSplit(holders.keySet().stream().map(Selector::filter).toList());
+        return FilterSplits.isSplit(
+                holders.keySet().stream().map(Selector::filter).toList());
     }
 
     /** The selectors of the members that divide queues, by native topic name. */

@@ -121,7 +121,7 @@ class SubscriptionsTest {
         assertThat(cohorts.peers("g", "canary")).contains(List.of("canary"));
         assertThat(cohorts.standsBy("g", "canary", "t")).isFalse();
         assertThat(cohorts.standsBy("g", "old-1", "t")).isTrue();
-assertThat(cohorts.yields("g", "old-1", "t")).isTrue();
+        assertThat(cohorts.yields("g", "old-1", "t")).isTrue();
 
         join("unrelated", "t", "c");
         cohorts.changed("g", members);
@@ -130,9 +130,14 @@ assertThat(cohorts.yields("g", "old-1", "t")).isTrue();
 
     @Test
     void aFiltersIdDoesNotDependOnItsSpelling() {
-        long id = FilterSplits.id(Selector.of("SQL92", "a > 1 AND b IN ('Aa', 'BB')").filter());
-        assertThat(FilterSplits.id(Selector.of("SQL92", "b in ('BB','Aa') and a>1").filter())).isEqualTo(id);
-        assertThat(FilterSplits.id(Selector.of("SQL92", "a > 2 AND b IN ('Aa', 'BB')").filter())).isNotEqualTo(id);
+        long id = FilterSplits.id(
+                Selector.of("SQL92", "a > 1 AND b IN ('Aa', 'BB')").filter());
+        assertThat(FilterSplits.id(
+                        Selector.of("SQL92", "b in ('BB','Aa') and a>1").filter()))
+                .isEqualTo(id);
+        assertThat(FilterSplits.id(
+                        Selector.of("SQL92", "a > 2 AND b IN ('Aa', 'BB')").filter()))
+                .isNotEqualTo(id);
     }
 
     @Test
