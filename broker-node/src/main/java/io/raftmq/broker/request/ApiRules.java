@@ -178,6 +178,7 @@ final class ApiRules {
         rule(ApiKey.REGISTER_CLASSIC_GROUP, RegisterClassicGroupRequest.parser(), (q, asked) -> {
             asked.toBe(q.getGroup());
             q.getSubscriptionsList().forEach(subscription -> asked.toReceiveFrom(subscription.getTopic()));
+            q.getMembers().getFiltersList().forEach(filter -> asked.toReceiveFrom(filter.getTopic()));
         });
         group(
                 ApiKey.CLASSIC_QUEUE,
