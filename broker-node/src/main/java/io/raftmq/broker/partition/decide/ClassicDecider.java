@@ -74,13 +74,16 @@ public final class ClassicDecider {
             return refused;
         }
         ClassicQueue queue = find(name);
+        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
+        var reader = new StaleCommits.Reader(
+                name, split == null ? 0 : request.getFilters().getOwn());
         if (request.getMovedFrom() > 0) {
-            stale.moved(name, request.getMovedFrom(), now.leadingMs());
+            stale.moved(reader, request.getMovedFrom(), now.leadingMs());
         } else if (request.getAction() == ClassicAction.CLASSIC_SEEK
-                && stale.ignores(name, request.getOffset(), now.leadingMs())) {
+                && !request.getOnlyIfHolder()
+                && stale.ignores(reader, request.getOffset(), now.leadingMs())) {
             return unchanged(name, queue, now);
         }
-        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
         if (split != null) {
             return decideSplit(request, split, queue, version, now);
         }
@@ -113,6 +116,10 @@ public final class ClassicDecider {
         String client = request.getClientId();
         long own = request.getFilters().getOwn();
         boolean reader = split.isReader(client, own);
+        if (own != 0 && !reader) {
+            // It may follow this filter's position, and later return to its former filter.
+            split.dismiss(client);
+        }
         // A lock from before the split is replaced by that of its holder's filter.
         ClassicQueue next = queue.holder().equals(client) ? queue.heldBy("") : queue;
         switch (request.getAction()) {

@@ -50,6 +50,10 @@ final class FilterPositions {
         readers.put(client, filter);
     }
 
+    void dismiss(String client) {
+        readers.remove(client);
+    }
+
     /** Returns the offset to store. */
     long commit(ClassicFilters filters, long offset) {
         positions.put(filters.getOwn(), offset);

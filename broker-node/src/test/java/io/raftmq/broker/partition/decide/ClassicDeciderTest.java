@@ -128,6 +128,30 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void aClientThatReturnsToAFilterBeginsAtItsPositionAgain() {
+        assertThat(mayPull("a", 1, 2)).isTrue();
+        assertThat(mayPull("b", 2, 2)).isTrue();
+        split(CLASSIC_ADVANCE, "b", 2, 9);
+        assertThat(split(CLASSIC_QUERY, "a", 2, 0).offset()).isEqualTo(9);
+
+        assertThat(split(CLASSIC_ADVANCE, "a", 1, 9).offset()).isEqualTo(2);
+        assertThat(mayPull("a", 1, 9)).isFalse();
+    }
+
+    @Test
+    void commitsFromBeforeAMoveAreIgnoredWhateverOthersCommit() {
+        assertThat(mayPull("b", 2, 2)).isTrue();
+        var request = ClassicQueueRequest.newBuilder().setGroup("g").setFilters(filter(1));
+        p.committed(p.leader.classic().decide(request.clone().setMovedFrom(8).build(), 1, now()));
+        assertThat(mayPull("a", 1, 2)).isTrue();
+
+        split(CLASSIC_SEEK, "b", 2, 9);
+        request.setClientId("standby").setAction(CLASSIC_SEEK).setOffset(9).setOnlyIfHolder(true);
+        p.committed(p.leader.classic().decide(request.build(), 1, now()));
+        assertThat(split(CLASSIC_SEEK, "a", 1, 8).offset()).isEqualTo(2);
+    }
+
+    @Test
     void aSplitQueueHasALockForEachFilter() {
         assertThat(split(CLASSIC_LOCK, "a", 1, 0).holder()).isEqualTo("a");
         assertThat(split(CLASSIC_LOCK, "b", 2, 0).holder()).isEqualTo("b");

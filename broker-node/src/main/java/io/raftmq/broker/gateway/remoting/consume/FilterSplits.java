@@ -56,13 +56,12 @@ final class FilterSplits {
                 || (member != null && member.consumer().getBroadcast())) {
             return Optional.empty();
         }
-        ClassicFilters.Builder filters = ClassicFilters.newBuilder().setSplit(isSplit(all));
-        if (filters.getSplit()) {
+        // Filters that remain from a split are still at different positions, which a new leader would not know.
+        boolean split = isSplit(all) || (all.size() > 1 && lastSplit.containsKey(List.of(group, topic)));
+        if (split) {
             lastSplit.put(List.of(group, topic), nanos.getAsLong());
-        } else if (all.size() > 1 && lastSplit.containsKey(List.of(group, topic))) {
-            // The remaining filters are still at different positions, which a new leader would not know.
-            filters.setSplit(true);
         }
+        ClassicFilters.Builder filters = ClassicFilters.newBuilder().setSplit(split);
         if (member == null) {
             return Optional.of(filters.build());
         }
