@@ -283,6 +283,36 @@ class ClassicDeliveryTest {
     }
 
     @Test
+    void aRetryWaitsForAMemberThatWantsItsOriginal() throws Exception {
+        String retries = "%RETRY%turns";
+        String heartbeat =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'turns','subscriptionDataSet':[{'topic':'%s'},{'topic':'%s'}]}]}";
+        ClassicMember a = connect(1, "a", "turns", retries);
+        ClassicMember b = connect(1, "b", "turns", retries);
+        a.ask(34, Map.of(), heartbeat.formatted("a", TOPIC, retries));
+        b.ask(34, Map.of(), heartbeat.formatted("b", "other", retries));
+        send(registered(a, "turns"), 310, retries, "RETRY_TOPIC\u0001other");
+        Nodes.await(
+                "the topic is known",
+                () -> cluster.node(1).api().image().topic(retries).isPresent());
+
+        Nodes.await("the first member waits", () -> {
+            Command waiting = a.pull(0);
+            assertThat(waiting.body()).isEmpty();
+            return waiting.number("nextBeginOffset", -1) == 0;
+        });
+        assertThat(a.lock("raftmq")).isTrue();
+        assertThat(b.lock("raftmq")).isTrue();
+        assertThat(pull(b, 0).code()).isZero();
+        decided(() -> b.ask(15, Map.of("commitOffset", "1"), ""));
+        Nodes.await("it follows the commit", () -> a.pull(0).number("nextBeginOffset", 0) == 1);
+
+        send(a, 310, retries, "RETRY_TOPIC\u0001other");
+        b.leave();
+        assertThat(pull(a, 1).code()).isZero();
+    }
+
+    @Test
     void pullConsumersWithOverlappingTopicsLeaveNoQueueUnread() throws Exception {
         String heartbeat =
                 "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'orders','subVersion':%d}%s]}]}";

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.client.wire.SystemTopic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Groups whose members differ in their topics. A client divides each topic's queues among all members that the broker lists, so
  * nobody would read the share of a member that lacks the topic. It is therefore told only of its cohort: the members with the same
  * topics. A topic that several cohorts have is read by the largest, while the others stand by. In a {@linkplain FilterSplits split}
- * topic each filter counts as a topic of its own.
+ * topic each filter counts as a topic of its own. In the retry topic each cohort has a {@link RetryShare}.
  *
  * <p>A member's queues stop at messages that only a wider filter matches. If that lasts, as beside a canary, the narrower members
  * stand by too. Thread-safe.
@@ -49,7 +50,16 @@ final class Cohorts {
     /** The cohorts that apply once the filters have differed for {@link #WIDEST_AFTER}. */
     private record ByFilter(long sinceNanos, Map<String, Cohort> cohorts) {}
 
-    private record Cohort(Set<Feed> feeds, List<String> ids, Set<String> narrowerTopics, Set<String> standbyTopics) {}
+    private record Cohort(
+            Set<Feed> feeds,
+            List<String> ids,
+            Set<String> narrowerTopics,
+            Set<String> standbyTopics,
+            @Nullable RetryShare retries) {
+        Cohort with(RetryShare share) {
+            return new Cohort(feeds, ids, narrowerTopics, standbyTopics, share);
+        }
+    }
 
     /** What needs one reader: a topic, or one filter of a split topic. */
     private record Feed(String topic, Optional<Selector> selector) {}
@@ -101,7 +111,7 @@ final class Cohorts {
             Set<String> left = narrower.getOrDefault(member.id(), Set.of());
             byFeeds.computeIfAbsent(
                             List.of(feeds, left),
-                            key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left)))
+                            key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left), null))
                     .ids()
                     .add(member.id());
             if (choosesQueues(member)) {
@@ -113,7 +123,8 @@ final class Cohorts {
         }
         Set<Feed> read = new HashSet<>();
         Map<String, Cohort> byMember = new HashMap<>();
-        for (Cohort cohort : byFeeds.values().stream().sorted(READER_FIRST).toList()) {
+        List<Cohort> sorted = byFeeds.values().stream().sorted(READER_FIRST).toList();
+        for (Cohort cohort : sorted) {
             if (cohort.ids().stream().noneMatch(choosing::contains)) {
                 for (Feed feed : cohort.feeds()) {
                     if (!cohort.narrowerTopics().contains(feed.topic()) && !read.add(feed)) {
@@ -123,7 +134,49 @@ final class Cohorts {
             }
             cohort.ids().forEach(id -> byMember.put(id, cohort));
         }
+        shareRetries(SystemTopic.RETRY.of(group), sorted, members)
+                .forEach(cohort -> cohort.ids().forEach(id -> byMember.put(id, cohort)));
         return byMember;
+    }
+
+    /** The cohorts that have the retry topic, with their shares; none unless there are several, all of push consumers. */
+    private static List<Cohort> shareRetries(String topic, List<Cohort> cohorts, List<Member> members) {
+        Feed feed = new Feed(topic, Optional.empty());
+        List<Map<String, Set<Selector>>> wanted = new ArrayList<>();
+        List<Cohort> readers = new ArrayList<>();
+        for (Cohort cohort : cohorts) {
+            if (cohort.feeds().contains(feed)) {
+                Set<String> ids = Set.copyOf(cohort.ids());
+                List<Member> own = members.stream()
+                        .filter(member -> ids.contains(member.id()))
+                        .toList();
+                if (!own.stream().allMatch(GroupAccess::isPush)) {
+                    return List.of();
+                }
+                readers.add(cohort.with(new RetryShare(wanted, wanted.size())));
+                wanted.add(Subscriptions.selectors(own));
+            }
+        }
+        if (readers.size() < 2) {
+            return List.of();
+        }
+        readers.forEach(cohort -> cohort.standbyTopics().remove(topic));
+        return readers;
+    }
+
+    /** Empty unless the topic is the group's retry topic, and several cohorts read it. */
+    Optional<RetryShare> retryShare(String group, String id, String topic) {
+        if (!SystemTopic.RETRY.matches(topic) || !topic.equals(SystemTopic.RETRY.of(group))) {
+            return Optional.empty();
+        }
+        Map<String, Cohort> byMember = current(group);
+        Cohort own = byMember.get(id);
+        if (own != null) {
+            return Optional.ofNullable(own.retries());
+        }
+        return byMember.values().stream().anyMatch(cohort -> cohort.retries() != null)
+                ? Optional.of(RetryShare.NOTHING)
+                : Optional.empty();
     }
 
     /** Such a member can neither stand by nor be relied on to read for others. */
@@ -150,6 +203,10 @@ final class Cohorts {
     }
 
     private Optional<Cohort> cohort(String group, String id) {
+        return Optional.ofNullable(current(group).get(id));
+    }
+
+    private Map<String, Cohort> current(String group) {
         if (!awaitingLevel.isEmpty() && maySplit.getAsBoolean()) {
             synchronized (this) {
                 Map.copyOf(awaitingLevel).forEach(this::changed);
@@ -157,8 +214,8 @@ final class Cohorts {
         }
         ByFilter later = byFilter.get(group);
         if (later != null && nanos.getAsLong() - later.sinceNanos() >= WIDEST_AFTER.toNanos()) {
-            return Optional.ofNullable(later.cohorts().get(id));
+            return later.cohorts();
         }
-        return Optional.ofNullable(groups.getOrDefault(group, Map.of()).get(id));
+        return groups.getOrDefault(group, Map.of());
     }
 }

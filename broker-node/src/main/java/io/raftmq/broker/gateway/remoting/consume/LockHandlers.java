@@ -119,8 +119,14 @@ final class LockHandlers {
                             // Its listener may still be running, so the lock is left to expire.
                             return CompletableFuture.completedFuture(false);
                         }
+                        // Cohorts take turns in their retry topic, where a stored lock would keep the others out.
+                        boolean shared = cohorts.retryShare(batch.group(), batch.client(), queue.topic())
+                                .isPresent();
                         ClassicQueueRequest.Builder builder = QueueCalls.request(
-                                        action, batch.group(), topic.get(), queue.id())
+                                        shared ? ClassicAction.CLASSIC_UNLOCK : action,
+                                        batch.group(),
+                                        topic.get(),
+                                        queue.id())
                                 .setClientId(batch.client());
                         splits.of(
                                         batch.group(),
@@ -130,7 +136,7 @@ final class LockHandlers {
                         ClassicQueueRequest request = builder.build();
                         return queues.call(exchange, request, timeout).thenApply(state -> {
                             resets.observe(exchange, topic.get(), request, state);
-                            return state.getLockHolder().equals(batch.client());
+                            return shared || state.getLockHolder().equals(batch.client());
                         });
                     }));
         }

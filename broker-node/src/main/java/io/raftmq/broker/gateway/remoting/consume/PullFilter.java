@@ -7,14 +7,20 @@ import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.MessageRecord;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a pull does with each message.
  *
  * @param ownIsGuess the client has sent no heartbeat on this connection yet, so {@code own} is another member's
  * @param others the different filters of the group's other members, live or just gone
+ * @param retries null unless several cohorts read this retry topic
  */
-record PullFilter(Selector own, boolean ownIsGuess, List<Filter> others) {
+record PullFilter(
+        Selector own,
+        boolean ownIsGuess,
+        List<Filter> others,
+        @Nullable RetryShare retries) {
     enum Verdict {
         DELIVER,
         SKIP,
@@ -23,16 +29,25 @@ record PullFilter(Selector own, boolean ownIsGuess, List<Filter> others) {
     }
 
     static PullFilter of(Selector own) {
-        return new PullFilter(own, false, List.of());
+        return new PullFilter(own, false, List.of(), null);
+    }
+
+    PullFilter within(RetryShare share) {
+        return new PullFilter(own, ownIsGuess, others, share);
     }
 
     /** For the fetch; empty for all messages. */
     String nativeFilter() {
-        return !others.isEmpty() || own.nativeFilter().equals(FilterSyntax.ALL) ? "" : own.nativeFilter();
+        return retries != null || !others.isEmpty() || own.nativeFilter().equals(FilterSyntax.ALL)
+                ? ""
+                : own.nativeFilter();
     }
 
     /** Of a message that passed {@link #nativeFilter}. */
     Verdict verdict(MessageRecord message) {
+        if (retries != null) {
+            return retries.contains(StoredProperties.of(message)) ? Verdict.DELIVER : Verdict.STOP;
+        }
         if (others.isEmpty() && own.fitsNative()) {
             return Verdict.DELIVER;
         }

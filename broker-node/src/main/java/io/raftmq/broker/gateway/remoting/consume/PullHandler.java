@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -31,6 +32,9 @@ final class PullHandler implements CommandHandler {
     private static final int DECODE_ON_LOOP_BYTES = 512 << 10;
     private static final int LOOK_FOR_TOPIC_MS = 500;
     private static final int HELD_BACK_MS = 1_000;
+
+    /** A cohort that waits for its turn repeats its fetch. */
+    private static final int SHARED_RETRY_BYTES = 16 << 10;
 
     /** After so long a pull's client may have another subscription than it was sent with. */
     private static final Duration PARKED = Duration.ofMillis(50);
@@ -113,7 +117,7 @@ final class PullHandler implements CommandHandler {
                 .setTopicUid(topic.uid())
                 .setPartition(key.partition())
                 .setOffset(key.offset())
-                .setMaxBytes(FETCH_BYTES)
+                .setMaxBytes(key.filter().retries() == null ? FETCH_BYTES : SHARED_RETRY_BYTES)
                 .setMaxWaitMs(waitMs)
                 .setFilter(key.filter().nativeFilter())
                 .setFence(positions.fence(pull, topic))
@@ -135,6 +139,11 @@ final class PullHandler implements CommandHandler {
                 : versions.unannounced(pull);
         PullFilter filter = subscriptions.filter(
                 pull.group(), pull.topic(), context.clients().member(pull.group(), pull.connection()), sent);
+        Optional<RetryShare> share =
+                cohorts.retryShare(pull.group(), pull.connection().clientId(), pull.topic());
+        if (share.isPresent() && pull.isPush()) {
+            return filter.within(share.get());
+        }
         return !filter.others().isEmpty() && positions.readsApart(pull, filter.own())
                 ? PullFilter.of(filter.own())
                 : filter;
@@ -149,6 +158,9 @@ final class PullHandler implements CommandHandler {
         return encode(pull.exchange(), response, topic, key).thenCompose(fetched -> {
             long passed = fetched.nextOffset() - key.offset();
             if (passed == 0 && key.offset() < fetched.maxOffset()) {
+                if (key.filter().retries() != null) {
+                    return positions.awaitTurn(pull, topic);
+                }
                 Command heldBack = pull.exchange()
                         .request()
                         .response(ResponseCode.FLOW_CONTROL)

@@ -27,6 +27,7 @@ final class PullPositions {
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final int STANDBY_MS = 1_000;
+    private static final int TURN_MS = 100;
 
     private final GatewayContext context;
     private final QueueCalls queues;
@@ -205,6 +206,20 @@ final class PullPositions {
                             back ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
                             next);
                 });
+    }
+
+    /** Responds to a member whose next retry is another cohort's. That cohort may be waiting for this member's commit. */
+    CompletableFuture<Command> awaitTurn(Pull pull, Topic topic) {
+        ClassicQueueRequest.Builder request = request(pull, topic);
+        if (pull.commitOffset() > 0) {
+            request.setAction(ClassicAction.CLASSIC_ADVANCE).setOffset(Math.min(pull.commitOffset(), pull.offset()));
+        }
+        return queues.call(pull.exchange(), request.build(), TIMEOUT).thenCompose(queue -> {
+            Fetched next = at(Math.max(pull.offset(), queue.getOffset()), queue);
+            return pull.exchange()
+                    .after(next.nextOffset() > pull.offset() ? 0 : TURN_MS)
+                    .thenApply(due -> respond(pull, topic.uid(), ResponseCode.PULL_RETRY_IMMEDIATELY, next));
+        });
     }
 
     private CompletableFuture<ClassicQueueResponse> query(Pull pull, Topic topic) {

@@ -97,7 +97,9 @@ final class Subscriptions {
                 }
             });
         }
-        return others.isEmpty() ? PullFilter.of(own) : new PullFilter(own, sent == null && puller == null, others);
+        return others.isEmpty()
+                ? PullFilter.of(own)
+                : new PullFilter(own, sent == null && puller == null, others, null);
     }
 
     /** The filters that the metadata still awaits, and that no live member has. They only end while the topic has a subscriber. */
@@ -155,8 +157,12 @@ final class Subscriptions {
 
     /** The selectors of the members that divide queues, by native topic name. */
     Map<String, Set<Selector>> inUse(String group) {
+        return selectors(members.apply(group));
+    }
+
+    static Map<String, Set<Selector>> selectors(List<Member> members) {
         Map<String, Set<Selector>> byTopic = new TreeMap<>();
-        holdersByTopic(sharing(members.apply(group)))
+        holdersByTopic(sharing(members))
                 .forEach((topic, holders) -> byTopic.put(TopicNames.toNative(topic), holders.keySet()));
         return byTopic;
     }
@@ -271,8 +277,8 @@ final class Subscriptions {
     private static String text(String topic, Map<Selector, List<String>> holders, int missing) {
         if (holders.size() == 1) {
             return "topic " + quote(topic) + ": " + missing
-                    + " of the members do not subscribe to it, but may get its retries;"
-                    + " subscribe all members to the same topics";
+                    + " of the members do not subscribe to it; retries can be delayed, and go to those members while it has no subscriber;"
+                    + " subscribe all members to the same topics, or use a group for each";
         }
         return holders.entrySet().stream()
                 .limit(2)

@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.consume.PullFilter.Verdict;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +36,7 @@ class SubscriptionsTest {
                         .build(),
                 GatewayConsumer.newBuilder()
                         .setConsumeType("CONSUME_PASSIVELY")
+                        .addSubscriptions(GatewaySubscription.newBuilder().setTopic("%RETRY%g"))
                         .addSubscriptions(GatewaySubscription.newBuilder()
                                 .setTopic(topic)
                                 .setType("TAG")
@@ -45,7 +48,11 @@ class SubscriptionsTest {
     }
 
     private Verdict verdict(Member puller, String tag) {
-        MessageRecord message = new MessageRecord(
+        return subscriptions.filter("g", "t", puller, null).verdict(message(tag, Map.of()));
+    }
+
+    private static MessageRecord message(String tag, Map<String, String> properties) {
+        return new MessageRecord(
                 0,
                 0,
                 new byte[0],
@@ -53,7 +60,7 @@ class SubscriptionsTest {
                 List.of(),
                 null,
                 null,
-                Map.of(),
+                properties,
                 0,
                 null,
                 MessageRecord.UNSET,
@@ -62,7 +69,6 @@ class SubscriptionsTest {
                 null,
                 0,
                 MessageRecord.UNSET);
-        return subscriptions.filter("g", "t", puller, null).verdict(message);
     }
 
     @Test
@@ -126,6 +132,41 @@ class SubscriptionsTest {
         join("unrelated", "t", "c");
         cohorts.changed("g", members);
         assertThat(cohorts.standsBy("g", "old-1", "t")).isFalse();
+    }
+
+    @Test
+    void aTopicStaysSplitWhileItsFiltersDiffer() {
+        AtomicLong nanos = new AtomicLong();
+        FilterSplits splits = new FilterSplits(subscriptions, () -> true, nanos::get);
+        Member narrow = join("narrow", "t", "a");
+        join("wide", "t", "a || b");
+        Member unrelated = join("unrelated", "t", "c");
+        for (int i = 0; i < 4; i++) {
+            assertThat(splits.of("g", "t", narrow).orElseThrow().getSplit()).isTrue();
+            members.remove(unrelated);
+            subscriptions.changed("g");
+            nanos.addAndGet(TimeUnit.SECONDS.toNanos(40));
+            splits.evict();
+        }
+    }
+
+    @Test
+    void eachRetryBelongsToOneCohort() {
+        Cohorts cohorts = new Cohorts(() -> 0, () -> true);
+        join("one", "t", "a || both");
+        cohorts.changed("g", members);
+        assertThat(cohorts.retryShare("g", "one", "%RETRY%g")).isEmpty();
+
+        join("two", "t", "b || both");
+        cohorts.changed("g", members);
+        Map.of("a", "one", "b", "two", "both", "one", "unwanted", "one").forEach((tag, owner) -> {
+            var retry = StoredProperties.of(message(tag, Map.of("RETRY_TOPIC", "t")));
+            assertThat(List.of("one", "two", "unknown"))
+                    .filteredOn(id -> cohorts.retryShare("g", id, "%RETRY%g")
+                            .orElseThrow()
+                            .contains(retry))
+                    .containsExactly(owner);
+        });
     }
 
     @Test

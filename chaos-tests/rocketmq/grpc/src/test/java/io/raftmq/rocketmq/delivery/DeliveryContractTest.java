@@ -105,10 +105,17 @@ class DeliveryContractTest {
     void membersMayDifferInTheirTopics(Library library) throws Exception {
         assumeTrue(site.isRaftMq() || library == Library.GRPC, "RocketMQ does not promise this");
         String other = site.createTopic(Site.name("refunds"));
-        start(library, "*");
-        start(library, group, other, "*", processed::add);
+        start(library, group, topic, "*", body -> !body.startsWith("paid") || failHardOnesOnce(body));
+        start(library, group, other, "*", body -> !body.startsWith("refunded") || failHardOnesOnce(body));
         expect(send(other, "refunded"));
         expect(send(topic, "paid"));
+
+        if (library == Library.CLASSIC) { // its retries from all topics share one queue
+            List<String> retried = send(other, "refunded-hard");
+            retried.addAll(send(topic, "paid-hard"));
+            retried.addAll(send(other, "refunded-hard"));
+            expect(retried);
+        }
     }
 
     @ParameterizedTest
@@ -271,6 +278,12 @@ class DeliveryContractTest {
         assertThat(site.members(group)).hasSize(1).isEqualTo(site.members(second));
         stop(running.get(1));
         expect(send(topic, "paid"));
+    }
+
+    private boolean failHardOnesOnce(String body) {
+        boolean fails = body.contains("hard") && !failed.contains(body);
+        (fails ? failed : processed).add(body);
+        return !fails;
     }
 
     private boolean failHardOnes(String body) {
