@@ -3,7 +3,9 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.Filter;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.Message;
@@ -124,6 +126,34 @@ class MemberFiltersTest {
             two.ack(expect(two, "b1", "b2"));
             assertThat(progress().outstanding()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void deadLettersOutliveTheSubscriptionToTheirTopic() throws Exception {
+        try (SimpleConsumer old = member("*", 1)) {
+            send(null, "a1");
+            old.reject(expect(old, "a1").get(0), "poison");
+        }
+        String next = name + "-next";
+        client.admin().createTopic(next, 1, TopicSettings.defaults());
+        try (SimpleConsumer moved = client.simpleConsumer(
+                SimpleConsumerOptions.builder(name).subscribe(next).revision(2).build())) {
+            moved.receive(1, LEASE, Duration.ZERO);
+        }
+        assertThat(client.admin().describeGroup(name).orElseThrow().subscriptions())
+                .containsOnlyKeys(next);
+
+        String queue = "%DLQ%" + name;
+        assertThat(Sources.behind(cluster.node(1).api().image(), queue))
+                .extracting(topic -> topic.name())
+                .contains(name);
+        try (SimpleConsumer reader = client.simpleConsumer(
+                SimpleConsumerOptions.builder("reader").subscribe(queue).build())) {
+            expect(reader, "a1");
+        }
+        assertThat(client.admin().groupLedger("reader").topics()).contains(queue + "/" + name);
+        assertThat(client.admin().deleteDeadLetters(name, DeadLetterFilter.all()))
+                .isEqualTo(1);
     }
 
     @Test

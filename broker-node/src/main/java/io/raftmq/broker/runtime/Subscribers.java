@@ -49,6 +49,10 @@ public final class Subscribers {
                                     .isPresent());
         }
         return subscribed.contains(SystemTopic.DLQ.of(owner, topic))
-                || (subscribed.contains(SystemTopic.DLQ.of(owner)) && subscribes(image, owner, topic));
+                || (subscribed.contains(SystemTopic.DLQ.of(owner))
+                        && (subscribes(image, owner, topic)
+                                || image.group(owner)
+                                        .filter(group -> group.formerTopics().contains(topic))
+                                        .isPresent()));
     }
 }

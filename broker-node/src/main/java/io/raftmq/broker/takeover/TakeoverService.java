@@ -129,7 +129,7 @@ public final class TakeoverService implements AutoCloseable {
             addLed(Backlog.Kind.RETRY_COPIES, group, retries, backlogs);
         }
         addLed(Backlog.Kind.DEAD_COPIES, group, deadLetters, backlogs);
-        for (String topic : group.subscriptions().keySet()) {
+        for (String topic : group.deadLetterTopics()) {
             if (!topic.equals(deadLetters)) {
                 addLed(Backlog.Kind.DEAD_LETTERS, group, topic, backlogs);
             }

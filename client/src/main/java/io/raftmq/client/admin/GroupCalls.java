@@ -23,10 +23,12 @@ import io.raftmq.client.wire.proto.ListGroupsRequest;
 import io.raftmq.client.wire.proto.ListGroupsResponse;
 import io.raftmq.client.wire.proto.ListRefusalsRequest;
 import io.raftmq.client.wire.proto.ListRefusalsResponse;
+import io.raftmq.client.wire.proto.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Consumer groups: looked at, changed and deleted, and how far they are. Thread-safe. */
 final class GroupCalls {
@@ -51,11 +53,14 @@ final class GroupCalls {
     }
 
     Optional<GroupDescription> describe(String group) {
+        return find(group).map(Descriptions::group);
+    }
+
+    private Optional<DescribeGroupResponse> find(String group) {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
         try {
-            return Optional.of(
-                    Descriptions.group(metadata.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser())));
+            return Optional.of(metadata.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser()));
         } catch (RaftMqException e) {
             if (e.code() == FailureCode.UNKNOWN_GROUP) {
                 return Optional.empty();
@@ -121,7 +126,7 @@ final class GroupCalls {
         return progress;
     }
 
-    /** A dead letter queue lies in all partitions of all topics that its group subscribes to. */
+    /** A dead letter queue lies in all partitions of all topics that its group has subscribed to. */
     private List<TopicPartition> deadLetterPartitions(String queue) {
         return topicsOf(SystemTopic.DLQ.group(queue)).stream()
                 .flatMap(topic -> topics.partitionsIfAny(topic).stream()
@@ -130,14 +135,19 @@ final class GroupCalls {
     }
 
     private List<String> topicsOf(String group) {
-        return describe(group)
+        return deadLetterTopics(group)
                 .orElseThrow(() -> new RaftMqException(
-                        FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group))
-                .subscriptions()
-                .keySet()
-                .stream()
-                .filter(topic -> !SystemTopic.DLQ.matches(topic))
-                .sorted()
-                .toList();
+                        FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group));
+    }
+
+    /** The topics in which a group may have dead letters; empty if there is no such group. */
+    Optional<List<String>> deadLetterTopics(String group) {
+        return find(group)
+                .map(found -> Stream.concat(
+                                found.getSubscriptionsList().stream().map(Subscription::getTopic),
+                                found.getFormerTopicsList().stream())
+                        .filter(topic -> !SystemTopic.DLQ.matches(topic))
+                        .sorted()
+                        .toList());
     }
 }

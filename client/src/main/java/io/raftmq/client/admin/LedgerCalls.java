@@ -109,9 +109,8 @@ final class LedgerCalls {
         for (String name : topics) {
             if (SystemTopic.DLQ.matches(name) && !SystemTopic.isNarrowed(name)) {
                 String owner = SystemTopic.DLQ.group(name);
-                groups.describe(owner).stream()
-                        .flatMap(found -> found.subscriptions().keySet().stream())
-                        .filter(topic -> !SystemTopic.DLQ.matches(topic))
+                groups.deadLetterTopics(owner)
+                        .orElse(List.of())
                         .forEach(topic -> all.add(SystemTopic.DLQ.of(owner, topic)));
             } else {
                 all.add(name);

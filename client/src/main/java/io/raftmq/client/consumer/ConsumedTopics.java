@@ -18,12 +18,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The topics behind a consumer's subscription. A dead letter queue, {@code %DLQ%GROUP}, stands for that group's dead
- * letters in every topic it subscribes to, which may become more. Thread-safe.
+ * letters in every topic it has subscribed to, which may become more. Thread-safe.
  */
 final class ConsumedTopics {
     private static final Duration ROUTE_WAIT = Duration.ofSeconds(30);
@@ -121,7 +122,9 @@ final class ConsumedTopics {
         if (waits || missing.size() == subscribed.size()) {
             return CompletableFuture.completedFuture(waits);
         }
-        return topicsOf(group).handle((known, failure) -> failure == null && known.containsAll(missing));
+        return describe(group)
+                .handle((known, failure) ->
+                        failure == null && topicsOf(known).toList().containsAll(missing));
     }
 
     private CompletableFuture<List<String>> ifMissing(String name) {
@@ -147,20 +150,21 @@ final class ConsumedTopics {
         if (!isQueue(name)) {
             return CompletableFuture.completedFuture(List.of(name));
         }
-        return topicsOf(SystemTopic.DLQ.group(name))
-                .thenApply(topics -> topics.stream()
+        return describe(SystemTopic.DLQ.group(name))
+                .thenApply(owner -> Stream.concat(topicsOf(owner), owner.getFormerTopicsList().stream())
                         .filter(topic -> !isQueue(topic))
                         .map(topic -> ConsumedTopic.deadLetters(name, topic))
                         .toList());
     }
 
-    private CompletableFuture<List<String>> topicsOf(String group) {
+    private CompletableFuture<DescribeGroupResponse> describe(String group) {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
-        return cluster.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser(), patience)
-                .thenApply(answer -> answer.getSubscriptionsList().stream()
-                        .map(Subscription::getTopic)
-                        .toList());
+        return cluster.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser(), patience);
+    }
+
+    private static Stream<String> topicsOf(DescribeGroupResponse group) {
+        return group.getSubscriptionsList().stream().map(Subscription::getTopic);
     }
 
     private static boolean isQueue(String name) {

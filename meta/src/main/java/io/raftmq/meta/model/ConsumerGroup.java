@@ -2,10 +2,12 @@ package io.raftmq.meta.model;
 
 import io.raftmq.client.wire.proto.GroupMode;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A consumer group and what it is subscribed to. Its members are not here: they come and go in the memory of the
@@ -22,6 +24,7 @@ import java.util.function.Function;
  * @param classic whether its members are RocketMQ clients, which divide the partitions among themselves
  * @param storedSets see {@link #sets()}
  * @param takenOver whether it has had both classic and other consumers, and so may have retries and dead letters of both kinds
+ * @param formerTopics the topics that have left its subscriptions, oldest first
  */
 public record ConsumerGroup(
         String name,
@@ -34,12 +37,14 @@ public record ConsumerGroup(
         String copyOf,
         boolean classic,
         SubscriptionSets storedSets,
-        boolean takenOver) {
+        boolean takenOver,
+        List<String> formerTopics) {
     private static final int CHARS_OF_AN_ENTRY = 200;
 
     public ConsumerGroup {
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
         seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
+        formerTopics = List.copyOf(formerTopics);
     }
 
     /** A group whose members do not differ. */
@@ -64,7 +69,8 @@ public record ConsumerGroup(
                 copyOf,
                 classic,
                 SubscriptionSets.NONE,
-                false);
+                false,
+                List.of());
     }
 
     /** A group that is not an unused copy. */
@@ -115,7 +121,30 @@ public record ConsumerGroup(
                 copyOf,
                 classic,
                 implied ? SubscriptionSets.NONE : sets,
-                takenOver);
+                takenOver,
+                formerTopics);
+    }
+
+    /** The topics in which it may have dead letters. */
+    public List<String> deadLetterTopics() {
+        return Stream.concat(subscriptions.keySet().stream(), formerTopics.stream())
+                .toList();
+    }
+
+    public ConsumerGroup withFormerTopics(List<String> topics) {
+        return new ConsumerGroup(
+                name,
+                mode,
+                firstVersion,
+                version,
+                revision,
+                subscriptions,
+                seen,
+                copyOf,
+                classic,
+                storedSets,
+                takenOver,
+                topics);
     }
 
     /** About what the subscriptions take in memory, in characters. */
@@ -155,7 +184,8 @@ public record ConsumerGroup(
                         copyOf,
                         classic,
                         storedSets,
-                        takenOver);
+                        takenOver,
+                        formerTopics);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -185,7 +215,8 @@ public record ConsumerGroup(
                 copyOf,
                 classic,
                 storedSets,
-                takenOver);
+                takenOver,
+                formerTopics);
     }
 
     /** The group once a member has joined it. */
@@ -203,7 +234,8 @@ public record ConsumerGroup(
                         "",
                         classic,
                         storedSets,
-                        takenOver);
+                        takenOver,
+                        formerTopics);
     }
 
     /** The same as a classic group in that mode. */
@@ -219,6 +251,7 @@ public record ConsumerGroup(
                 copyOf,
                 true,
                 storedSets,
-                takenOver);
+                takenOver,
+                formerTopics);
     }
 }

@@ -27,6 +27,7 @@ public final class GroupValues {
                 .setVersion(group.version())
                 .setRevision(group.revision())
                 .setCopyOf(group.copyOf())
+                .addAllFormerTopics(group.formerTopics())
                 .setTakenOver(group.takenOver())
                 .setClassic(group.classic());
         group.subscriptions().forEach((topic, filter) -> value.addSubscriptions(subscription(group, topic, filter)));
@@ -103,6 +104,7 @@ public final class GroupValues {
                 value.getCopyOf(),
                 value.getClassic(),
                 sets(value.getSets()),
-                value.getTakenOver());
+                value.getTakenOver(),
+                value.getFormerTopicsList());
     }
 }

@@ -75,7 +75,9 @@ final class ClassicGroupRules {
         }
         return group.equals(known)
                 ? Decision.unchanged(response)
-                : new Decision(List.of(GroupRules.subscribed(group)), after -> response);
+                : new Decision(
+                        List.of(GroupRules.subscribed(GroupRules.withFormerTopics(group, known, image))),
+                        after -> response);
     }
 
     private static ConsumerGroup withFiltersInUse(

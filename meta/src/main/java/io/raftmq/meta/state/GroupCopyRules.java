@@ -72,7 +72,8 @@ final class GroupCopyRules {
                 stored ? mark : "",
                 source.classic(),
                 source.storedSets().copiedAt(version),
-                false);
+                false,
+                List.of());
         GroupRules.checkRoom(made, image);
         List<MetaRecord> records = new ArrayList<>(List.of(GroupRules.subscribed(made)));
         GroupSettings settings = image.groupSettings().get(source.name());

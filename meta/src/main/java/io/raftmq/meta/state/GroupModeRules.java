@@ -78,7 +78,8 @@ final class GroupModeRules {
                 "",
                 classic,
                 used ? superseded(known) : SubscriptionSets.NONE,
-                known.takenOver() || (used && known.classic() != classic));
+                known.takenOver() || (used && known.classic() != classic),
+                known.formerTopics());
     }
 
     /** The former members' filters are still awaited for a while, but none of their receives is served any more. */

@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.DeleteGroupResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
@@ -33,6 +34,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides about consumer groups. Members may differ in their subscriptions ({@link SubscriptionChange}), and a higher revision
@@ -109,7 +111,7 @@ final class GroupRules {
                 AssignmentRules.released(request.getReleasedList(), member, image.assignment(group));
         List<MetaRecord> records = new ArrayList<>();
         if (!group.equals(known)) {
-            records.add(subscribed(group));
+            records.add(subscribed(withFormerTopics(group, known, image)));
         }
         AssignmentRules.step(group, image, memory, released, now).ifPresent(records::add);
         ConsumerGroup joined = group;
@@ -248,6 +250,7 @@ final class GroupRules {
                 .setGroup(group.name())
                 .setMode(group.mode())
                 .setClassic(group.classic())
+                .addAllFormerTopics(group.formerTopics())
                 .addAllConflicts(memory.members().conflicts(group.name()))
                 .addAllConflicts(
                         SubscriptionDifferences.describe(group, memory.members().use(group.name(), now)))
@@ -328,6 +331,20 @@ final class GroupRules {
             Bounds.check(wanted.put(topic, filter) == null, "topic " + topic + " is subscribed to twice");
         }
         return wanted;
+    }
+
+    /** Remembers the topics that a change drops, since the group's dead letters stay in their partitions. */
+    static ConsumerGroup withFormerTopics(ConsumerGroup group, @Nullable ConsumerGroup before, MetadataImage image) {
+        if (before == null || image.featureLevel() < FeatureLevel.MEMBER_SUBSCRIPTIONS) {
+            return group;
+        }
+        List<String> former = new ArrayList<>(before.formerTopics());
+        former.addAll(before.subscriptions().keySet());
+        former.removeIf(topic -> group.subscriptions().containsKey(topic)
+                || image.topic(topic).isEmpty()
+                || group.name().equals(SystemTopic.groupOf(topic)));
+        return group.withFormerTopics(
+                former.subList(Math.max(0, former.size() - Bounds.MAX_SUBSCRIPTIONS), former.size()));
     }
 
     static MetaRecord subscribed(ConsumerGroup group) {

@@ -80,6 +80,18 @@ class SubscriptionChangeTest {
     }
 
     @Test
+    void aGroupRemembersTheExistingTopicsThatItHasLeft() {
+        world.create("t", 1, 1);
+        world.create("u", 1, 1);
+        join("one", "t=*", "missing=*");
+        join("one", "u=*");
+        run(2 * KEPT_MS, () -> join("one", "u=*"));
+        assertThat(group().formerTopics()).containsExactly("t");
+        join("one", "t=*");
+        assertThat(group().formerTopics()).containsExactly("u");
+    }
+
+    @Test
     void aNewLeaderAwaitsTheFiltersOfMembersThatItHasNotHeard() {
         join("one", "t=a");
         join("two", "t=b");

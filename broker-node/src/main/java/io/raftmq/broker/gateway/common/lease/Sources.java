@@ -7,7 +7,6 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 
 /** What the topic name in a subscription stands for. */
 public final class Sources {
@@ -36,9 +35,7 @@ public final class Sources {
         String group = deadLettersOf(image, name);
         Collection<String> names = group.isEmpty()
                 ? List.of(TopicNames.toNative(name))
-                : image.group(group)
-                        .map(known -> known.subscriptions().keySet())
-                        .orElse(Set.of());
+                : image.group(group).map(ConsumerGroup::deadLetterTopics).orElse(List.of());
         return names.stream().flatMap(each -> image.topic(each).stream()).toList();
     }
 
