@@ -39,6 +39,12 @@ public final class RocketMqFilters {
 
     /** An SQL92 condition, which is checked when the filter is compiled. */
     public static String ofSql(String expression) {
+        String filter = ofSqlAsWritten(expression);
+        return filter.equals(FilterSyntax.ALL) ? filter : RocketMqSql.widen(filter);
+    }
+
+    /** The condition with its native meaning, as release 0.2.0 subscribes to it. */
+    public static String ofSqlAsWritten(String expression) {
         requireLength(expression);
         String condition = expression.strip();
         if (condition.isEmpty() || condition.equals(FilterSyntax.ALL)) {

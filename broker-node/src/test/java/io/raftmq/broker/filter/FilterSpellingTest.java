@@ -40,6 +40,43 @@ class FilterSpellingTest {
         assertThat(FilterCache.get(narrower).covers(FilterCache.get(wider))).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '~', textBlock = """
+            a = FALSE                    ; no    ; true
+            a = FALSE                    ; tRuE  ; false
+            a = FALSE                    ;       ; false
+            (`a` <> TRUE)AND c IS NULL   ; no    ; true
+            NOT(a = TRUE)                ; no    ; true
+            NOT (a = FALSE)              ; no    ; false
+            NOT (a CONTAINS 'b')         ;       ; true
+            NOT (a CONTAINS 'b')         ; abc   ; false
+            NOT (a NOT ENDSWITH 'b')     ;       ; true
+            a NOT CONTAINS 'b'           ;       ; false
+            'x' <> a                     ;       ; true
+            a <> 'x'                     ;       ; false
+            a <> c                       ; x     ; true
+            a = c                        ;       ; true
+            NOT a                        ; x     ; true
+            NOT a                        ;       ; false
+            c OR a = 1                   ; 1     ; true
+            a /* it's */ = '--' -- why   ; --    ; true
+            a = 0x1F                     ; 31    ; true
+            a = 0x1F AND c = 1           ; 0     ; true
+            a = 0x1F                     ; 1     ; false
+            """)
+    void conditionsOfRocketMqClientsPassWhatRocketMqPasses(String condition, String a, boolean passes) {
+        Filter filter = FilterCache.get(RocketMqFilters.ofSql(condition));
+        assertThat(filter.matches(new MapProperties(a == null ? Map.of() : Map.of("a", a))))
+                .isEqualTo(passes);
+    }
+
+    @Test
+    void otherConditionsOfRocketMqClientsKeepTheirText() {
+        for (String condition : List.of("a=TRUE and not b > 1", "a >", "a = FALSE OR ".repeat(100) + "b = 1")) {
+            assertThat(RocketMqFilters.ofSql(condition)).isEqualTo("sql: " + condition);
+        }
+    }
+
     @Test
     void emptyTagsOfRocketMqClientsAreDropped() {
         assertThat(RocketMqFilters.ofTags("||shipped|| ||paid||")).isEqualTo("paid || shipped");

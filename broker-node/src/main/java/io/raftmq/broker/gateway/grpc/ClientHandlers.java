@@ -133,7 +133,8 @@ final class ClientHandlers {
         for (SubscriptionEntry entry : settings.getSubscription().getSubscriptionsList()) {
             String topic = Names.topic(entry.getTopic());
             try {
-                String filter = Names.filter(entry.getExpression());
+                String filter =
+                        Names.filter(entry.getExpression(), client.image().featureLevel());
                 LeaseConsumer.checkFilter(Sources.subscribed(client.image(), topic), filter);
                 filters.put(topic, filter);
             } catch (StatusException | CallFailedException invalid) {

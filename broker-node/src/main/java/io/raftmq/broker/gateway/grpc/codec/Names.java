@@ -8,6 +8,7 @@ import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.record.FeatureLevel;
 
 /** Checks the names and filters in a request. Namespaces are ignored, as in RocketMQ. */
 public final class Names {
@@ -49,15 +50,18 @@ public final class Names {
         return name;
     }
 
-    /** The native form of a filter. */
-    public static String filter(FilterExpression filter) {
+    /** The native form of a filter. While all members must subscribe alike, it is the text that older nodes make of it. */
+    public static String filter(FilterExpression filter, int featureLevel) {
         if (filter.getType() == FilterType.UNRECOGNIZED) {
             throw new StatusException(Code.ILLEGAL_FILTER_EXPRESSION, "a filter must have the type TAG or SQL");
         }
         try {
-            return filter.getType() == FilterType.SQL
-                    ? RocketMqFilters.ofSql(filter.getExpression())
-                    : RocketMqFilters.ofTags(filter.getExpression());
+            if (filter.getType() != FilterType.SQL) {
+                return RocketMqFilters.ofTags(filter.getExpression());
+            }
+            return featureLevel < FeatureLevel.MEMBER_SUBSCRIPTIONS
+                    ? RocketMqFilters.ofSqlAsWritten(filter.getExpression())
+                    : RocketMqFilters.ofSql(filter.getExpression());
         } catch (BadFilterException e) {
             throw new StatusException(
                     Code.ILLEGAL_FILTER_EXPRESSION,

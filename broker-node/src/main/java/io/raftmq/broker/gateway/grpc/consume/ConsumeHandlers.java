@@ -52,7 +52,10 @@ public final class ConsumeHandlers {
         Client client = rpc.client();
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
-                    ReceiveTerms terms = ReceiveTerms.of(request, rpc.remainingMs(Long.MAX_VALUE));
+                    ReceiveTerms terms = ReceiveTerms.of(
+                            request,
+                            rpc.remainingMs(Long.MAX_VALUE),
+                            client.image().featureLevel());
                     return client.requireGroup(terms.group())
                             .thenCompose(allowed ->
                                     Topics.requireReceive(client, terms.topic().getName()))

@@ -40,7 +40,7 @@ record ReceiveTerms(
     private static final long MAX_GRACE_MS = 5_000;
 
     /** @param deadlineMs the time left until the client gives up */
-    static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs) {
+    static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs, int featureLevel) {
         Resource topic = request.getMessageQueue().getTopic();
         Names.topic(topic);
         String group = Names.group(request.getGroup());
@@ -60,7 +60,7 @@ record ReceiveTerms(
         return new ReceiveTerms(
                 Names.echo(topic),
                 group,
-                Names.filter(request.getFilterExpression()),
+                Names.filter(request.getFilterExpression(), featureLevel),
                 push ? Math.floorMod(request.getMessageQueue().getId(), Demand.STRIPES) : Demand.ALL,
                 Math.min(MAX_BATCH, request.getBatchSize()),
                 push ? 0 : invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), MIN_INVISIBLE_MS),

@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.grpc.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.MessageQueue;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
@@ -19,10 +20,21 @@ class ReceiveTermsTest {
                 .setBatchSize(1)
                 .setAutoRenew(true);
 
-        assertThat(ReceiveTerms.of(request.build(), 8_000).waitMs()).isEqualTo(7_500);
+        assertThat(ReceiveTerms.of(request.build(), 8_000, 4).waitMs()).isEqualTo(7_500);
         request.setLongPollingTimeout(ProtoTimes.duration(3_000));
-        assertThat(ReceiveTerms.of(request.build(), 3_000).waitMs()).isEqualTo(2_500);
-        assertThat(ReceiveTerms.of(request.build(), 6_000).waitMs()).isEqualTo(3_000);
-        assertThat(ReceiveTerms.of(request.build(), 100).waitMs()).isZero();
+        assertThat(ReceiveTerms.of(request.build(), 3_000, 4).waitMs()).isEqualTo(2_500);
+        assertThat(ReceiveTerms.of(request.build(), 6_000, 4).waitMs()).isEqualTo(3_000);
+        assertThat(ReceiveTerms.of(request.build(), 100, 4).waitMs()).isZero();
+    }
+
+    @Test
+    void aConditionKeepsItsTextWhileOlderNodesMayServeOtherMembers() {
+        ReceiveMessageRequest.Builder request =
+                ReceiveMessageRequest.newBuilder().setBatchSize(1).setAutoRenew(true);
+        request.getGroupBuilder().setName("g");
+        request.getMessageQueueBuilder().getTopicBuilder().setName("t");
+        request.getFilterExpressionBuilder().setType(FilterType.SQL).setExpression("a = FALSE");
+        assertThat(ReceiveTerms.of(request.build(), 100, 3).filter()).isEqualTo("sql: a = FALSE");
+        assertThat(ReceiveTerms.of(request.build(), 100, 4).filter()).contains("a NOT IN");
     }
 }
