@@ -279,6 +279,21 @@ class GroupTakeoverTest {
     }
 
     @Test
+    void aToolReadsTheDeadLettersOfASharedGroupWithoutSubscribing() throws Exception {
+        fill("inspected");
+        consumeWithLeases();
+        cluster.node(1).view().access().newest().get();
+        try (ClassicMember tool = new ClassicMember(cluster.node(1), "tool", "tools", "%DLQ%" + name)) {
+            assertThat(tool.ask(105, Map.of("topic", "%DLQ%nobody"), "").code()).isNotZero();
+            succeed(tool, 105, Map.of(), "");
+            assertThat(pullUntil(tool, "%DLQ%" + name, "body-2")).containsOnly("body-2");
+        }
+        Nodes.await(
+                "the dead letter is counted once",
+                () -> client.admin().groupLedger(name).counts().of(GroupLedger.Part.DEAD_LETTERED) == 1);
+    }
+
+    @Test
     void aNativeReaderGetsTheDeadLettersOfAClassicGroup() throws Exception {
         fill("always-classic");
         try (ClassicMember member = classic();

@@ -11,6 +11,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +94,10 @@ final class SnapshotBuilder {
                         group.subscriptions().keySet().stream().noneMatch(topic -> SystemTopic.DLQ.matches(topic)))
                 .isPresent();
         topics.sort(Comparator.comparing(SubscriptionStats::topic));
-        boolean mirrored = registration.filter(ConsumerGroup::takenOver).isPresent();
+        boolean mirrored = registration
+                .filter(group ->
+                        group.takenOver() || (!group.classic() && image.featureLevel() >= FeatureLevel.TAKEOVER))
+                .isPresent();
         Backlog dead = Backlog.ofDeadLetters(deadLetters == null || mirrored ? 0 : deadLetters.messages());
         return new GroupStats(
                 name,

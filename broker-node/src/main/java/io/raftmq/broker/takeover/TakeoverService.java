@@ -50,6 +50,7 @@ public final class TakeoverService implements AutoCloseable {
     private final ScheduledFuture<?> ticks;
 
     private PersistentMap<String, ConsumerGroup> scanned = PersistentMap.empty();
+    private PersistentMap<?, ?> scannedTopics = PersistentMap.empty();
     private volatile List<ConsumerGroup> groups = List.of();
 
     public TakeoverService(GatewayServices node, Partitions partitions, ScheduledExecutorService timer) {
@@ -63,8 +64,10 @@ public final class TakeoverService implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
     private void tick() {
         MetadataImage image = calls.image();
-        if (image.groups() != scanned && image.featureLevel() >= FeatureLevel.TAKEOVER) {
+        if ((image.groups() != scanned || image.topics() != scannedTopics)
+                && image.featureLevel() >= FeatureLevel.TAKEOVER) {
             scanned = image.groups();
+            scannedTopics = image.topics();
             Set<String> read = scanned.values().stream()
                     .flatMap(group -> group.subscriptions().keySet().stream())
                     .filter(topic -> SystemTopic.kindOf(topic) != null)
@@ -73,6 +76,9 @@ public final class TakeoverService implements AutoCloseable {
                     .collect(Collectors.toSet());
             groups = scanned.values().stream()
                     .filter(group -> group.takenOver()
+                            || (!group.classic()
+                                    && image.topic(SystemTopic.DEAD.of(group.name()))
+                                            .isPresent())
                             || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name())))
                     .toList();
         }

@@ -5,12 +5,18 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
 
 /** GET_ROUTEINFO_BY_TOPIC. */
 public final class RouteHandler implements CommandHandler {
     public static final int CODE = 105;
+
+    /** A tool reads only once, so the first copies get time to arrive. Clients wait 3 s for a route. */
+    private static final int FIRST_COPIES_MS = 1_000;
 
     private final Routes routes;
     private final Topics topics;
@@ -47,6 +53,20 @@ public final class RouteHandler implements CommandHandler {
         if (!exchange.maySee(TopicNames.toNative(topic))) {
             throw Topics.missing(topic);
         }
+        if (lacksDeadLetterTopic(exchange.image(), TopicNames.toNative(topic))) {
+            return topics.findOrCreate(exchange, topic, 1)
+                    .thenCompose(created -> exchange.after(FIRST_COPIES_MS).thenApply(due -> created.partitions()));
+        }
         return topics.require(exchange, topic).thenApply(Topic::partitions);
+    }
+
+    /** The dead letters of a group that is not classic are copied to this topic once it exists. */
+    private static boolean lacksDeadLetterTopic(MetadataImage image, String name) {
+        return SystemTopic.DEAD.matches(name)
+                && image.featureLevel() >= FeatureLevel.TAKEOVER
+                && image.topic(name).isEmpty()
+                && image.group(SystemTopic.DEAD.group(name))
+                        .filter(group -> !group.classic())
+                        .isPresent();
     }
 }

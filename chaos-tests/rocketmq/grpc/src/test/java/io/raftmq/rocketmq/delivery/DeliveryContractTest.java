@@ -255,9 +255,7 @@ class DeliveryContractTest {
         Site.Group strict = site.declare(Site.name("strict"), 1);
         start(library, strict, topic, "*", this::failHardOnes);
         List<String> hard = send(topic, "hard");
-        if (!site.isRaftMq()) {
-            site.awaitRoute(strict.deadLetters());
-        }
+        site.awaitRoute(strict.deadLetters());
         start(
                 library == Library.GRPC ? Library.CLASSIC : Library.GRPC,
                 group,
