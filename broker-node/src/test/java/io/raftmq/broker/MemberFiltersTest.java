@@ -54,7 +54,7 @@ class MemberFiltersTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new TestCluster(dir, 1, Map.of());
+        cluster = new TestCluster(dir, 1, Map.of("grpc.port", "0"));
         client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
         producer = client.producer(ProducerOptions.builder().build());
     }
@@ -170,6 +170,23 @@ class MemberFiltersTest {
             send(null, "b1", "b2");
             send("k", "a1");
             expect(member, "b2", "a1");
+        }
+    }
+
+    @Test
+    void aPartitionsOwnerLeavesWhatAWaitingGrpcConsumerWants() throws Exception {
+        GrpcRequests requests = new GrpcRequests(name, name);
+        try (GrpcProbe waiting = new GrpcProbe(cluster.node(1), null)) {
+            List<String> got = new CopyOnWriteArrayList<>();
+            try (PushConsumer owner = exclusive("a", got)) {
+                owner.start();
+                waiting.code("ReceiveMessage", requests.receive().build());
+                assertThat(client.admin().describeGroup(name).orElseThrow().conflicts())
+                        .anyMatch(line -> line.contains("stop their partitions"));
+                send(null, "a1", "b1");
+                Nodes.await("the first message is committed", () -> progress().offset() >= 1);
+            }
+            assertThat(progress().offset()).isEqualTo(1);
         }
     }
 

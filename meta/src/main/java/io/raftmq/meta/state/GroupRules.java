@@ -73,7 +73,8 @@ final class GroupRules {
             try {
                 group = GroupModeRules.admit(known, request, image, memory, now);
             } catch (MetaException refusal) {
-                if (!request.getMayStandBy() || !known.classic() || request.getMode() == GroupMode.BROADCAST) {
+                boolean waits = known.classic() ? request.getMayStandBy() : request.getStandby();
+                if (!waits || request.getMode() == GroupMode.BROADCAST) {
                     throw refusal;
                 }
                 return StandbyRules.refuse(refusal, known, TopicFilter.allOf(wanted), image, memory, now);

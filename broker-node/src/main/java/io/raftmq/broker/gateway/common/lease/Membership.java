@@ -247,6 +247,11 @@ final class Membership {
                 .setMember(member)
                 .setMode(GroupMode.SHARED)
                 .setMayStandBy(!profile.strictJoin())
+                .setStandby(!profile.strictJoin()
+                        && client.image()
+                                .group(group)
+                                .filter(ConsumerGroup::isAssigned)
+                                .isPresent())
                 .setPartial(!declared)
                 .setNewVersion(replace);
         if (profile.strictJoin()) {
