@@ -165,6 +165,32 @@ class MemberFiltersTest {
     }
 
     @Test
+    void aTopicThatAJavaSimpleConsumerNoLongerPollsIsUnsubscribed() throws Exception {
+        String other = name + "-other";
+        client.admin().createTopic(other, 1, TopicSettings.defaults());
+        try (GrpcProbe probe = new GrpcProbe(cluster.node(1), null)) {
+            probe.headers.put("x-mq-language", "JAVA");
+            probe.code("ReceiveMessage", new GrpcRequests(name, name).receive().build());
+            for (int i = 0; i < 10; i++) {
+                probe.code(
+                        "ReceiveMessage",
+                        new GrpcRequests(other, name).receive().build());
+            }
+            Nodes.await(
+                    "the topic has no subscriber",
+                    () -> client.admin()
+                            .describeGroup(name)
+                            .orElseThrow()
+                            .conflicts()
+                            .toString()
+                            .contains(name + ": 0 of 1 members"));
+
+            send(null, "a1");
+            assertThat(probe.receive(new GrpcRequests(name, name).receive())).hasSize(1);
+        }
+    }
+
+    @Test
     void aConditionReadsTheMessageGroupAndTheUniqueId() throws Exception {
         try (SimpleConsumer member = member("sql: __SHARDINGKEY = 'k' OR UNIQ_KEY = 'b2'", 0)) {
             send(null, "b1", "b2");

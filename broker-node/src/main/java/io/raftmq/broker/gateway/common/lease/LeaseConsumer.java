@@ -125,9 +125,15 @@ public final class LeaseConsumer {
                 });
     }
 
+    /** Follows each receive of a client that polls all its topics in turn. One that it leaves out is then known to be unsubscribed. */
+    public void countTurn(String topic) {
+        membership.countTurn(topic);
+    }
+
     public void tick() {
         renewal.tick(consumeTimeoutMs(), client.nowMs());
         if (hasReceived || standbySeconds-- > 0) {
+            membership.dropUnpolled(topic -> receives.stream().anyMatch(receive -> receive.reads(topic)));
             membership.tick();
         }
         feeds.values().forEach(Feed::tick);

@@ -20,13 +20,16 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Membership {
     private static final long RETRY_MS = 1_000;
+    private static final int MAX_MISSED_ROUNDS = 3;
     private static final int MAX_QUEUED = 64;
     private static final int MAX_ID_CHARS = 240;
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
@@ -53,6 +57,11 @@ final class Membership {
     /** The topics whose wanted filter the group has yet to take. For the others, the group's may be the newer one. */
     private final Set<String> pending = new HashSet<>();
 
+    /** The number of each topic's last receive, for a client that polls its topics in turn. */
+    private final Map<String, Long> lastTurns = new HashMap<>();
+
+    private long turns;
+    private long declaredAtTurn;
     private CompletableFuture<?> last = DONE;
     private @Nullable String name;
     private boolean declared;
@@ -78,6 +87,8 @@ final class Membership {
             return DONE;
         }
         declared = true;
+        declaredAtTurn = turns;
+        lastTurns.clear();
         wanted.clear();
         wanted.putAll(filters);
         pending.clear();
@@ -138,6 +149,32 @@ final class Membership {
         boolean justRefused = !profile.strictJoin() && last.isCompletedExceptionally() && client.nowMs() < nextAtMs;
         // A request that has not left yet will include the change.
         return queued > 0 || (!changed && justRefused) ? last : enqueue(this::join);
+    }
+
+    void countTurn(String topic) {
+        turns++;
+        if (wanted.containsKey(topic)) {
+            lastTurns.put(topic, turns);
+        }
+    }
+
+    /** Ends the subscriptions that have missed several turns and have no open receive. Another receive brings one back. */
+    void dropUnpolled(Predicate<String> receiving) {
+        long oldest = turns - (long) MAX_MISSED_ROUNDS * wanted.size();
+        if (turns == 0 || !last.isDone() || !membersMayDiffer()) {
+            return;
+        }
+        List<String> unpolled = wanted.keySet().stream()
+                .filter(topic -> lastTurns.getOrDefault(topic, declaredAtTurn) < oldest && !receiving.test(topic))
+                .toList();
+        if (unpolled.size() < wanted.size()) {
+            for (String topic : unpolled) {
+                wanted.remove(topic);
+                pending.remove(topic);
+                lastTurns.remove(topic);
+                nextAtMs = Long.MIN_VALUE;
+            }
+        }
     }
 
     void tick() {

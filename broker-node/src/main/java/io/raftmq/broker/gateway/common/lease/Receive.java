@@ -88,6 +88,10 @@ public final class Receive {
         return versions.containsValue(0L);
     }
 
+    boolean reads(String topic) {
+        return demand.filters().containsKey(topic);
+    }
+
     int stripe() {
         return demand.stripe();
     }

@@ -26,6 +26,9 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
                 throw Rpc.memoryFull();
             }
         });
+        if (!terms.isPush() && rpc.client().isJava()) {
+            member.consumer().countTurn(terms.topic().getName());
+        }
         rpc.onCancel(receive::cancel);
         return receive.result()
                 .exceptionally(thrown -> {
