@@ -246,6 +246,7 @@ final class GroupRules {
                     .build());
         }
         ConsumerGroup group = present(image, request.getGroup());
+        SubscriptionUse use = memory.members().use(group.name(), now);
         DescribeGroupResponse.Builder answer = DescribeGroupResponse.newBuilder()
                 .setSettings(GroupSettingsAnswers.of(image.settingsOf(group.name())))
                 .setGroup(group.name())
@@ -253,8 +254,7 @@ final class GroupRules {
                 .setClassic(group.classic())
                 .addAllFormerTopics(group.formerTopics())
                 .addAllConflicts(memory.members().conflicts(group.name()))
-                .addAllConflicts(
-                        SubscriptionDifferences.describe(group, memory.members().use(group.name(), now)))
+                .addAllConflicts(SubscriptionDifferences.describe(group, use))
                 .setSubscriptionVersion(group.version())
                 .setRevision(group.revision())
                 .setAssignmentVersion(image.assignment(group).version())
@@ -262,8 +262,21 @@ final class GroupRules {
                 .addAllMembers(memory.members().live(group.name(), now));
         group.subscriptions()
                 .forEach((topic, filter) -> answer.addSubscriptions(
-                        Subscription.newBuilder().setTopic(topic).setFilter(filter)));
+                        Subscription.newBuilder().setTopic(topic).setFilter(filterInUse(group, topic, filter, use))));
         return Decision.unchanged(answer.build());
+    }
+
+    /** The stored filter, unless only others have live members that are not superseded. */
+    private static String filterInUse(ConsumerGroup group, String topic, String stored, SubscriptionUse use) {
+        List<String> filters = group.sets().filtersOf(topic);
+        if (filters.size() < 2) {
+            return stored;
+        }
+        List<String> live = filters.stream()
+                .filter(filter -> group.sets().versionOf(Map.of(topic, filter)) > 0
+                        && !use.membersWith(new TopicFilter(topic, filter)).isEmpty())
+                .toList();
+        return live.isEmpty() || live.contains(stored) ? stored : live.get(0);
     }
 
     Decision delete(DeleteGroupRequest request, MetadataImage image, LeaderMemory memory, long now) {

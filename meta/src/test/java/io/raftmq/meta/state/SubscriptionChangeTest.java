@@ -65,6 +65,18 @@ class SubscriptionChangeTest {
     }
 
     @Test
+    void aDescriptionShowsAFilterThatIsInUse() {
+        join("old", "t=a");
+        join("canary", "t=b");
+        leave("canary");
+
+        DescribeGroupResponse described = (DescribeGroupResponse) world.ask(
+                ApiKey.DESCRIBE_GROUP,
+                DescribeGroupRequest.newBuilder().setGroup("g").build());
+        assertThat(described.getSubscriptions(0).getFilter()).isEqualTo("a");
+    }
+
+    @Test
     void aFilterWithoutMembersIsAwaitedThenKeptThenEnds() {
         join("old", "t=a", "u=*");
         join("new", "t=b");
