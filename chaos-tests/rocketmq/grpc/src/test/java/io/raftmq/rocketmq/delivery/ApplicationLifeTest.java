@@ -37,9 +37,10 @@ class ApplicationLifeTest {
         Collections.shuffle(libraries, random);
         Semaphore events = new Semaphore(0);
         List<FutureTask<?>> lives = new ArrayList<>();
-        try (Broker broker = Site.startRaftMq("life");
+        try (Broker broker = Site.startRaftMq("life", 3);
                 Site site = new Site(broker)) {
-            int metadataLeader = site.nativeClient().admin().describeCluster().metaLeader();
+            int metadataLeader =
+                    Math.max(1, site.nativeClient().admin().describeCluster().metaLeader());
             for (int i = 0; i < libraries.size(); i++) {
                 Application application = new Application(
                         site,

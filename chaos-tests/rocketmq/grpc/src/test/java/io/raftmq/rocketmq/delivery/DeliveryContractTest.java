@@ -4,7 +4,7 @@ import static io.raftmq.rocketmq.grpc.Fixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftmq.rocketmq.grpc.Fixture;
+import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.grpc.RealRocketMq;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +37,7 @@ class DeliveryContractTest {
     private static final List<FutureTask<?>> CLOSING = new CopyOnWriteArrayList<>();
 
     private static RealRocketMq reference;
+    private static Broker raftMq;
     private static Site site;
 
     private final List<AutoCloseable> running = new ArrayList<>();
@@ -48,7 +49,9 @@ class DeliveryContractTest {
     @BeforeAll
     static void connect(@TempDir Path dir) throws Exception {
         if (REFERENCE == null) {
-            site = new Site(Site.LAST_RELEASE ? Site.startRaftMq("contract") : Fixture.broker());
+            // One node by default, because a leader change may repeat messages.
+            raftMq = Site.startRaftMq("contract", Integer.getInteger("rocketmq.nodes", 1));
+            site = new Site(raftMq);
         } else {
             reference = new RealRocketMq(Path.of(REFERENCE), dir);
             reference.start();
@@ -340,6 +343,7 @@ class DeliveryContractTest {
     @AfterAll
     static void disconnect() throws Exception {
         try (RealRocketMq servers = reference;
+                Broker nodes = raftMq;
                 Site clients = site) {
             for (FutureTask<?> closing : CLOSING) {
                 closing.get();

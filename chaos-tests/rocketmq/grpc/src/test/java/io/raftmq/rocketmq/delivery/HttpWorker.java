@@ -3,6 +3,7 @@ package io.raftmq.rocketmq.delivery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.rocketmq.Loops;
+import io.raftmq.rocketmq.grpc.Fixture;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -22,18 +23,32 @@ final class HttpWorker {
     private final Member member;
     private int requests;
 
+    private static final class UnavailableException extends IOException {
+        UnavailableException(String message) {
+            super(message);
+        }
+    }
+
     HttpWorker(List<String> nodes, Member member) {
         this.nodes = nodes;
         this.member = member;
     }
 
     /** The first receive subscribes. Later failures are repeated, as an application would. */
-    AutoCloseable start() throws IOException, InterruptedException {
-        JsonNode first = receive("0s");
+    AutoCloseable start() throws Exception {
+        JsonNode[] first = new JsonNode[1];
+        Fixture.await("a leader", () -> {
+            try {
+                first[0] = receive("0s");
+                return true;
+            } catch (UnavailableException election) {
+                return false;
+            }
+        });
         Loops loop = new Loops();
         loop.add(20, count -> {
             try {
-                process(count == 0 ? first : receive("1s"));
+                process(count == 0 ? first[0] : receive("1s"));
             } catch (IOException e) {
                 System.err.println(member.group().name() + ": " + e);
                 Thread.sleep(200);
@@ -75,6 +90,9 @@ final class HttpWorker {
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() == 503 || response.statusCode() == 504) {
+            throw new UnavailableException(response.body());
+        }
         if (response.statusCode() / 100 != 2) {
             throw new IOException(response.body());
         }

@@ -14,6 +14,7 @@ import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
@@ -54,8 +55,7 @@ final class Site implements AutoCloseable {
                 .toList();
     }
 
-    static Broker startRaftMq(String name) throws Exception {
-        int nodes = Integer.getInteger("rocketmq.nodes", 3);
+    static Broker startRaftMq(String name, int nodes) throws Exception {
         return LAST_RELEASE
                 ? Broker.startRelease(ReleaseBuild.root().resolve("deploy"), name + "-release", nodes)
                 : Broker.start(name, nodes);
@@ -87,9 +87,8 @@ final class Site implements AutoCloseable {
 
     /** One at a time, because a burst of elections would stall the other tests on this cluster. */
     synchronized String createTopic(String topic) throws Exception {
-        for (String broker : brokers) {
-            api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS);
-        }
+        askEachBroker(
+                broker -> api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS));
         awaitRoute(topic);
         return topic;
     }
@@ -105,9 +104,7 @@ final class Site implements AutoCloseable {
     }
 
     void deleteTopic(String topic) throws Exception {
-        for (String broker : brokers) {
-            api().deleteTopicInBroker(broker, topic, TIMEOUT_MS);
-        }
+        askEachBroker(broker -> api().deleteTopicInBroker(broker, topic, TIMEOUT_MS));
     }
 
     Group declare(String name, int retries) throws Exception {
@@ -116,9 +113,7 @@ final class Site implements AutoCloseable {
         config.setRetryMaxTimes(retries);
         config.getGroupRetryPolicy().setType(GroupRetryPolicyType.EXPONENTIAL);
         config.getGroupRetryPolicy().setExponentialRetryPolicy(new ExponentialRetryPolicy(1_000, 1_000, 1));
-        for (String broker : brokers) {
-            api().createSubscriptionGroup(broker, config, TIMEOUT_MS);
-        }
+        askEachBroker(broker -> api().createSubscriptionGroup(broker, config, TIMEOUT_MS));
         return new Group(name, retries);
     }
 
@@ -127,13 +122,32 @@ final class Site implements AutoCloseable {
     }
 
     void rewind(Group group, String topic) throws Exception {
-        for (String broker : brokers) {
-            api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS);
-        }
+        askEachBroker(broker -> api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS));
     }
 
     void send(String topic, String tag, String body) throws Exception {
         producer.send(new Message(topic, tag, body.getBytes(UTF_8)));
+    }
+
+    private interface Request {
+        void send(String broker) throws Exception;
+    }
+
+    /** During an election a node tells the tool to ask again. */
+    private void askEachBroker(Request request) throws Exception {
+        for (String broker : brokers) {
+            Fixture.await("a leader", () -> {
+                try {
+                    request.send(broker);
+                    return true;
+                } catch (MQClientException refused) {
+                    if (refused.getResponseCode() != ResponseCode.SERVICE_NOT_AVAILABLE) {
+                        throw refused;
+                    }
+                    return false;
+                }
+            });
+        }
     }
 
     @SuppressWarnings("deprecation")
