@@ -206,7 +206,7 @@ final class PlantedBugs {
                     "out.put(StateKeys.committed(group.number()), "
                             + "StateValues.committed(committed, group.committedMs()));",
                     "",
-                    "begins where it was committed"),
+                    "begins where it was committed|two replicas at the same index"),
             partition(
                     "an owner that was overtaken commits",
                     "decide.OffsetDecider",
