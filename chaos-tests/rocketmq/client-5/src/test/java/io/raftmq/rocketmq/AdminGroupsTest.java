@@ -167,6 +167,8 @@ class AdminGroupsTest {
         assumeTrue(Broker.isRaftMq(), "RocketMQ 5 resets only the offsets that it stores");
         f.send("m", 2);
         DefaultMQPushConsumer consumer = f.consumer();
+        // The client rewrites its offset file without a lock, so a periodic write could undo the reset.
+        consumer.setPersistConsumerOffsetInterval(600_000);
         // The enum is in another package in each version.
         Class<?> model = consumer.getMessageModel().getDeclaringClass();
         DefaultMQPushConsumer.class
