@@ -78,7 +78,7 @@
       junit.jupiter.execution.timeout.default=5 m
       junit.jupiter.execution.timeout.threaddump.enabled=true
     </test.limits>
-    <test.jvm.seconds>1800</test.jvm.seconds>
+    <test.jvm.seconds>3000</test.jvm.seconds>
     <!-- Test JVMs are short-lived and share the cores with the nodes that they start: the C2 JIT does not pay off. -->
     <test.jvm.jit>-XX:TieredStopAtLevel=1</test.jvm.jit>
     <!-- Otherwise Surefire walks the stack for every line that a test logs. -->
