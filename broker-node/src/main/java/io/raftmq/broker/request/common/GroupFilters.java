@@ -117,8 +117,11 @@ public final class GroupFilters {
 
     /** For a receive that, or whose partition, knows a later version than this node's metadata. */
     public static void failAsUnknown(Call call, ReceiveRequest request) {
+        // A consumer's start() takes BUSY for "already consuming". It would return while the old filters still skip its
+        // messages.
+        boolean starting = request.getWatch() && request.getMaxWaitMs() == 0;
         call.fail(Failures.of(
-                ErrorCode.BUSY,
+                starting ? ErrorCode.NOT_READY : ErrorCode.BUSY,
                 "this node does not yet know the latest subscriptions of group " + request.getGroup(),
                 RETRY_MS));
     }

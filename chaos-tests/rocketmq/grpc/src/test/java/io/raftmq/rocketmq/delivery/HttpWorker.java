@@ -37,11 +37,11 @@ final class HttpWorker {
     /** The first receive subscribes. Later failures are repeated, as an application would. */
     AutoCloseable start() throws Exception {
         JsonNode[] first = new JsonNode[1];
-        Fixture.await("a leader", () -> {
+        Fixture.await("a leader, and the end of the former members", () -> {
             try {
                 first[0] = receive("0s");
                 return true;
-            } catch (UnavailableException election) {
+            } catch (UnavailableException notYet) {
                 return false;
             }
         });
@@ -90,7 +90,9 @@ final class HttpWorker {
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() == 503 || response.statusCode() == 504) {
+        if (response.statusCode() == 503
+                || response.statusCode() == 504
+                || response.body().contains("WRONG_GROUP_MODE")) {
             throw new UnavailableException(response.body());
         }
         if (response.statusCode() / 100 != 2) {
