@@ -77,7 +77,7 @@ final class AssignmentRules {
         return released;
     }
 
-    /** Who may own something: members that are not superseded, and owners that a new leader has not heard of yet. */
+    /** The possible owners: members that are not superseded, and owners that a new leader has not heard of yet. */
     private static SortedSet<String> members(ConsumerGroup group, Assignment assignment, GroupMembers known, long now) {
         SortedSet<String> members = known.current(group, now);
         assignment.owners().values().stream()

@@ -4,7 +4,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import java.util.List;
 
 /**
- * The next messages that a consumer who reads by offset is to get. Those just before and after were acknowledged under leases.
+ * The next messages for a consumer that reads by offset. Those just before and after were acknowledged under leases.
  *
  * @param end exclusive; Long.MAX_VALUE if all later messages are unfinished too
  */
