@@ -435,7 +435,7 @@
                     <compilerArgs combine.self="override">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto,io.raftmq.broker.gateway.grpc.proto,io.raftmq.broker.console.templates -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                      <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftmq -XepOpt:NullAway:UnannotatedSubPackages=io.raftmq.wire.proto,io.raftmq.meta.proto,io.raftmq.broker.gateway.grpc.proto,io.raftmq.broker.web.console.templates -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
                     </compilerArgs>
                     <annotationProcessorPaths combine.children="append">
                       <path>

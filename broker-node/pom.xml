@@ -124,7 +124,7 @@
         <configuration>
           <sourceDirectory>${project.basedir}/src/main/jte</sourceDirectory>
           <contentType>Html</contentType>
-          <packageName>io.raftmq.broker.console.templates</packageName>
+          <packageName>io.raftmq.broker.web.console.templates</packageName>
           <trimControlStructures>true</trimControlStructures>
         </configuration>
         <executions>

@@ -1,9 +1,9 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.Page
-@import io.raftmq.broker.console.view.Permission
-@import io.raftmq.broker.console.view.Section
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.Page
+@import io.raftmq.broker.web.console.view.Permission
+@import io.raftmq.broker.web.console.view.Section
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Page page
 !{boolean login = !page.blocks.isEmpty() && page.blocks.get(0) instanceof Block.Login;}

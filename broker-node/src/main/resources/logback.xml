@@ -1,11 +1,11 @@
 <configuration>
   <!-- raftmq.log.file is set from log.file before the first line is written. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <conversionRule conversionWord="escapedMsg" class="io.raftmq.broker.EscapedLogText$Line"/>
-  <conversionRule conversionWord="escapedEx" class="io.raftmq.broker.EscapedLogText$Trace"/>
-  <appender name="LINES" class="io.raftmq.broker.LogLines">
-    <filter class="io.raftmq.broker.DownPeerLines"/>
-    <filter class="io.raftmq.broker.LateVoteLines"/>
+  <conversionRule conversionWord="escapedMsg" class="io.raftmq.broker.monitor.log.EscapedLogText$Line"/>
+  <conversionRule conversionWord="escapedEx" class="io.raftmq.broker.monitor.log.EscapedLogText$Trace"/>
+  <appender name="LINES" class="io.raftmq.broker.monitor.log.LogLines">
+    <filter class="io.raftmq.broker.monitor.log.DownPeerLines"/>
+    <filter class="io.raftmq.broker.monitor.log.LateVoteLines"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSS,UTC}Z %-5level [%thread] %logger{20} %escapedMsg%n%escapedEx</pattern>
     </encoder>

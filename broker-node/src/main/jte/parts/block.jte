@@ -1,8 +1,8 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.Field
-@import io.raftmq.broker.console.view.Table
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.Field
+@import io.raftmq.broker.web.console.view.Table
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Block block
 @param boolean paged

@@ -1,5 +1,5 @@
-@import io.raftmq.broker.console.view.Button
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Button
+@import io.raftmq.broker.web.console.view.View
 @import java.util.List
 @param View view
 @param List<Button> buttons

@@ -1,5 +1,5 @@
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Cell cell
 @if(cell.kind() == Cell.Kind.BUTTONS)

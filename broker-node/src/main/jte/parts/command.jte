@@ -1,4 +1,4 @@
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.View
 <%-- The command line that has the same effect as an action or a search. --%>
 @param View view
 @param String line

@@ -1,5 +1,5 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Block.Done done
 <section class="card action" id="action" data-done="${done.id()}" data-next="${done.next()}" data-repeat="${done.repeat()}">

@@ -1,7 +1,7 @@
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.Field
-@import io.raftmq.broker.console.view.View
-@import io.raftmq.broker.http.Params
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.Field
+@import io.raftmq.broker.web.console.view.View
+@import io.raftmq.broker.web.http.Params
 @param View view
 @param Field field
 @param Params values

@@ -1,6 +1,6 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.Field
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.Field
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Block.Form form
 <form class="card action" id="action" method="post" action="/actions/${form.id()}" data-form="${form.id()}">

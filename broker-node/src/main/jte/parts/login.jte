@@ -1,5 +1,5 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Block.Login login
 <form class="card action" id="login-form" method="post" action="/login">

@@ -1,6 +1,6 @@
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.Table
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.Table
+@import io.raftmq.broker.web.console.view.View
 @import java.util.List
 @param View view
 @param Table table

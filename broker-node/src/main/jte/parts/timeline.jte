@@ -1,6 +1,6 @@
-@import io.raftmq.broker.console.view.Block
-@import io.raftmq.broker.console.view.Cell
-@import io.raftmq.broker.console.view.View
+@import io.raftmq.broker.web.console.view.Block
+@import io.raftmq.broker.web.console.view.Cell
+@import io.raftmq.broker.web.console.view.View
 @param View view
 @param Block.Timeline timeline
 <section class="card timeline" data-timeline="${timeline.id()}">

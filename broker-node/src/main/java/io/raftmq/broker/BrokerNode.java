@@ -1,20 +1,20 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
+import io.raftmq.broker.cluster.identity.DataDirectory;
+import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
-import io.raftmq.broker.disk.StartReserve;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
-import io.raftmq.broker.http.Router;
-import io.raftmq.broker.identity.DataDirectory;
-import io.raftmq.broker.identity.IdentityException;
-import io.raftmq.broker.recovery.FenceWatch;
-import io.raftmq.broker.recovery.RecoveryFiles;
+import io.raftmq.broker.monitor.export.NodeView;
+import io.raftmq.broker.replica.disk.StartReserve;
+import io.raftmq.broker.tool.recovery.FenceWatch;
+import io.raftmq.broker.tool.recovery.RecoveryFiles;
+import io.raftmq.broker.web.http.Router;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.record.UnreadableRecordException;
 import io.raftmq.store.FaultHandler;

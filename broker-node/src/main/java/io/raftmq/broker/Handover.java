@@ -1,8 +1,8 @@
 package io.raftmq.broker;
 
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.runtime.PartitionRuntime;
-import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;

@@ -1,14 +1,14 @@
 package io.raftmq.broker;
 
 import io.raftmq.broker.access.Access;
-import io.raftmq.broker.admin.MonitoringRoutes;
-import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.console.Console;
-import io.raftmq.broker.http.Router;
-import io.raftmq.broker.http.WebServer;
-import io.raftmq.broker.inprocess.InProcessClients;
-import io.raftmq.broker.rest.RestApi;
+import io.raftmq.broker.monitor.export.NodeView;
+import io.raftmq.broker.web.MonitoringRoutes;
+import io.raftmq.broker.web.console.Console;
+import io.raftmq.broker.web.http.Router;
+import io.raftmq.broker.web.http.WebServer;
+import io.raftmq.broker.web.inprocess.InProcessClients;
+import io.raftmq.broker.web.rest.RestApi;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.dump.DumpCommand;
+import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.text.Arguments;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.raftmq.broker;
 
 import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.cluster.identity.Identity;
+import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.identity.IdentityException;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;

@@ -2,8 +2,8 @@ package io.raftmq.broker;
 
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.Setting;
-import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.OverrideValues;
 import io.raftmq.meta.runtime.MetadataService;

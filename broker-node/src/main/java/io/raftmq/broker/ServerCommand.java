@@ -4,6 +4,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.broker.config.LoadedConfig;
+import io.raftmq.broker.monitor.log.LogLines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.cluster.identity.Founder;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
-import io.raftmq.broker.host.DiskWatch;
-import io.raftmq.broker.identity.Founder;
-import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.NodeInfo;

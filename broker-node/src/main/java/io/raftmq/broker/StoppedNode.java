@@ -1,17 +1,17 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.cluster.identity.DataDirectory;
+import io.raftmq.broker.cluster.identity.Identity;
+import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
-import io.raftmq.broker.identity.DataDirectory;
-import io.raftmq.broker.identity.Identity;
-import io.raftmq.broker.identity.IdentityException;
-import io.raftmq.broker.recovery.Coordinator;
-import io.raftmq.broker.recovery.LocalSurvivor;
-import io.raftmq.broker.recovery.RecoveryException;
-import io.raftmq.broker.recovery.RecoveryFiles;
-import io.raftmq.broker.recovery.RemoteSurvivor;
-import io.raftmq.broker.recovery.Survivor;
-import io.raftmq.broker.recovery.SurvivorHandler;
+import io.raftmq.broker.tool.recovery.Coordinator;
+import io.raftmq.broker.tool.recovery.LocalSurvivor;
+import io.raftmq.broker.tool.recovery.RecoveryException;
+import io.raftmq.broker.tool.recovery.RecoveryFiles;
+import io.raftmq.broker.tool.recovery.RemoteSurvivor;
+import io.raftmq.broker.tool.recovery.Survivor;
+import io.raftmq.broker.tool.recovery.SurvivorHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.store.FaultHandler;

@@ -2,12 +2,12 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.stats.Backlog;
-import io.raftmq.broker.stats.ClusterStats;
-import io.raftmq.broker.stats.History;
-import io.raftmq.broker.stats.NodeStats;
-import io.raftmq.broker.stats.PartitionStats;
-import io.raftmq.broker.stats.TopicStats;
+import io.raftmq.broker.monitor.stats.Backlog;
+import io.raftmq.broker.monitor.stats.ClusterStats;
+import io.raftmq.broker.monitor.stats.History;
+import io.raftmq.broker.monitor.stats.NodeStats;
+import io.raftmq.broker.monitor.stats.PartitionStats;
+import io.raftmq.broker.monitor.stats.TopicStats;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.OffsetReset;

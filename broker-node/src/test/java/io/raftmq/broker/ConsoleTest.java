@@ -3,11 +3,11 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.console.view.Links;
-import io.raftmq.broker.console.view.Section;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.http.Route;
+import io.raftmq.broker.web.console.view.Links;
+import io.raftmq.broker.web.console.view.Section;
+import io.raftmq.broker.web.http.Route;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.DeadLetterFilter;

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.monitor.log.LogLines;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;

@@ -3,8 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.runtime.Audience;
-import io.raftmq.broker.runtime.EarlyTrim;
+import io.raftmq.broker.replica.runtime.Audience;
+import io.raftmq.broker.replica.runtime.EarlyTrim;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.Filter;
 import io.raftmq.client.GroupLedger;

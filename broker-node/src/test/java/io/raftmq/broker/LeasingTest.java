@@ -4,7 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.runtime.PartitionStatus;
+import io.raftmq.broker.replica.runtime.PartitionStatus;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.monitor.log.LogLevels;
 import io.raftmq.client.Admin;
 import io.raftmq.client.NodeSettings;
 import io.raftmq.client.RaftMqClient;

@@ -2,7 +2,7 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.migrate.FakeRocketMq;
+import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.store.GroupId;
 import java.nio.file.Files;

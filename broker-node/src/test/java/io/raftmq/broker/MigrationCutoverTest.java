@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
-import io.raftmq.broker.migrate.FakeRocketMq.FakeQueue;
-import io.raftmq.broker.runtime.Audience;
-import io.raftmq.broker.runtime.EarlyTrim;
-import io.raftmq.broker.runtime.PartitionRuntime;
-import io.raftmq.broker.runtime.Trimmable;
+import io.raftmq.broker.replica.runtime.Audience;
+import io.raftmq.broker.replica.runtime.EarlyTrim;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Trimmable;
+import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import java.util.ArrayList;

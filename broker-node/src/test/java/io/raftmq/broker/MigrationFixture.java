@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
-import io.raftmq.broker.migrate.Checkpoints;
-import io.raftmq.broker.migrate.FakeRocketMq;
+import io.raftmq.broker.tool.migrate.Checkpoints;
+import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;

@@ -3,8 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.identity.Founder;
-import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.cluster.identity.Founder;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.NodeInfo;

@@ -5,8 +5,8 @@ import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.recovery.Coordinator;
-import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.broker.tool.recovery.Coordinator;
+import io.raftmq.broker.tool.recovery.Survivor;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PullConsumer;

@@ -3,8 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.recovery.Coordinator;
-import io.raftmq.broker.recovery.Survivor;
+import io.raftmq.broker.tool.recovery.Coordinator;
+import io.raftmq.broker.tool.recovery.Survivor;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.HandshakeRequest;

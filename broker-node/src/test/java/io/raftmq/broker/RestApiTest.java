@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.RestClient.Reply;
-import io.raftmq.broker.http.Router;
-import io.raftmq.broker.http.WebServer;
-import io.raftmq.broker.rest.RestApi;
-import io.raftmq.broker.stats.Snapshots;
+import io.raftmq.broker.monitor.stats.Snapshots;
+import io.raftmq.broker.web.http.Router;
+import io.raftmq.broker.web.http.WebServer;
+import io.raftmq.broker.web.rest.RestApi;
 import io.raftmq.client.ClaimKey;
 import io.raftmq.client.Message;
 import io.raftmq.client.PullConsumer;

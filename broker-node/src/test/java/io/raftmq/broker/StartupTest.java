@@ -2,9 +2,9 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.cluster.identity.Founder;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.identity.Founder;
-import io.raftmq.broker.identity.Identity;
 import io.raftmq.store.PeerAddress;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;

@@ -2,7 +2,7 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;

@@ -1,13 +1,13 @@
 package io.raftmq.broker.cluster;
 
+import io.raftmq.broker.cluster.identity.Bootstrap;
+import io.raftmq.broker.cluster.identity.BootstrapStep;
+import io.raftmq.broker.cluster.identity.DataDirectory;
+import io.raftmq.broker.cluster.identity.Founder;
+import io.raftmq.broker.cluster.identity.IdentityException;
+import io.raftmq.broker.cluster.identity.PeerIdentity;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
-import io.raftmq.broker.identity.Bootstrap;
-import io.raftmq.broker.identity.BootstrapStep;
-import io.raftmq.broker.identity.DataDirectory;
-import io.raftmq.broker.identity.Founder;
-import io.raftmq.broker.identity.IdentityException;
-import io.raftmq.broker.identity.PeerIdentity;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.request.admin.AdminHandlers;
 import io.raftmq.broker.request.backup.BackupHandlers;
 import io.raftmq.broker.request.common.ApiHandler;

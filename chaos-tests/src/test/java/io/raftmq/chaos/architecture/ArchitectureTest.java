@@ -72,8 +72,7 @@ final class ArchitectureTest {
             .that()
             .resideInAnyPackage(ours("broker..", "meta.."))
             .and()
-            .resideOutsideOfPackages(ours(
-                    "broker.http..", "broker.inprocess..", "broker.rest..", "broker.console..", "broker.migrate.."))
+            .resideOutsideOfPackages(ours("broker.web..", "broker.tool.."))
             .should()
             .dependOnClassesThat(resideInAPackage("io.raftmq.client..")
                     .and(not(resideInAPackage("io.raftmq.client.wire..")))
@@ -82,10 +81,29 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule THE_HTTP_SERVER_USES_ONLY_THE_CLIENTS_PUBLIC_API = noClasses()
             .that()
-            .resideInAPackage("io.raftmq.broker.http..")
+            .resideInAPackage("io.raftmq.broker.web.http..")
             .should()
             .dependOnClassesThat(
                     resideInAPackage("io.raftmq.client.*..").and(not(resideInAPackage("io.raftmq.client.wire.."))));
+
+    @ArchTest
+    static final ArchRule BROKER_LAYERS = layers(
+            "broker.",
+            "web..",
+            "tool..",
+            "monitor..",
+            "takeover..",
+            "gateway..",
+            "request..",
+            "replica..",
+            "cluster..",
+            "net..",
+            "metrics..",
+            "api..",
+            "partition..",
+            "access..",
+            "filter..",
+            "config..");
 
     @ArchTest
     static final ArchRule NOTHING_USES_THE_NODES_ASSEMBLY = forbid("broker.*..", "broker");
@@ -100,7 +118,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule FRONT_ENDS_GO_THROUGH_THE_BROKER_API = forbid(
-                    "broker.gateway..", "broker.runtime..", "broker.partition..", "broker.host..", "broker.request..")
+                    "broker.gateway..", "broker.replica..", "broker.partition..", "broker.request..")
             .allowEmptyShould(true);
 
     @ArchTest

@@ -2,8 +2,8 @@ package io.raftmq.chaos.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.http.Router;
-import io.raftmq.broker.rest.RestApi;
+import io.raftmq.broker.web.http.Router;
+import io.raftmq.broker.web.rest.RestApi;
 import io.raftmq.client.cli.CliModel;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.raftmq.chaos.release;
 
-import io.raftmq.broker.identity.IdentitySamples;
+import io.raftmq.broker.cluster.identity.IdentitySamples;
 import io.raftmq.broker.partition.Level3StateSamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
 import io.raftmq.broker.partition.format.RecordSamples;

@@ -1,10 +1,10 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.DeleteOffsetsRequest;
 import io.raftmq.client.wire.proto.DeleteOffsetsResponse;
 import io.raftmq.meta.model.MetadataImage;

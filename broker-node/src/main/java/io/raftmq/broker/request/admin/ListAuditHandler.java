@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.audit.AuditLog;
+import io.raftmq.broker.request.audit.AuditLog;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.wire.ApiKey;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.ListProducersRequest;
 import io.raftmq.client.wire.proto.ListProducersResponse;
 import io.raftmq.client.wire.proto.ProducerInfo;

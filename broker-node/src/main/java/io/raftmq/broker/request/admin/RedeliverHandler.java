@@ -5,10 +5,10 @@ import io.raftmq.broker.metrics.StoryCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.RedeliverResponse;
 

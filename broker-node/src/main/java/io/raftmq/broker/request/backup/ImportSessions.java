@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.backup;
 
-import io.raftmq.broker.host.DiskWatch;
 import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.BackupEntryDecoder;

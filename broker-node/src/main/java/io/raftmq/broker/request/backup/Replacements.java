@@ -1,9 +1,9 @@
 package io.raftmq.broker.request.backup;
 
-import io.raftmq.broker.host.PartitionHost;
-import io.raftmq.broker.host.Quarantine;
 import io.raftmq.broker.partition.LoggedBatch;
 import io.raftmq.broker.partition.StateSurvey;
+import io.raftmq.broker.replica.host.PartitionHost;
+import io.raftmq.broker.replica.host.Quarantine;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.wire.ErrorCode;

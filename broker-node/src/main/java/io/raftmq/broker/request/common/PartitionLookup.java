@@ -2,9 +2,9 @@ package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
-import io.raftmq.broker.host.Quarantine;
-import io.raftmq.broker.runtime.PartitionRuntime;
-import io.raftmq.broker.runtime.Partitions;
+import io.raftmq.broker.replica.host.Quarantine;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.proto.LeaderHint;

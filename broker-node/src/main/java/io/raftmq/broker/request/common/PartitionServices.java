@@ -1,9 +1,9 @@
 package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.config.Setting;
-import io.raftmq.broker.quota.CatchUpPace;
-import io.raftmq.broker.quota.LeaderShares;
-import io.raftmq.broker.quota.ProcessorLoad;
+import io.raftmq.broker.request.quota.CatchUpPace;
+import io.raftmq.broker.request.quota.LeaderShares;
+import io.raftmq.broker.request.quota.ProcessorLoad;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.function.Supplier;
 

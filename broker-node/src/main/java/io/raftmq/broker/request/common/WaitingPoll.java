@@ -1,8 +1,8 @@
 package io.raftmq.broker.request.common;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.runtime.PartitionRuntime;
-import io.raftmq.broker.runtime.Poll;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Poll;
 import org.jspecify.annotations.Nullable;
 
 /** What polls have in common: whose they are, and when they are tried again. Owned by the partition's loop once submitted. */

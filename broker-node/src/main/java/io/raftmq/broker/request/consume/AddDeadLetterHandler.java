@@ -1,10 +1,10 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
 import io.raftmq.client.wire.proto.AddDeadLetterResponse;

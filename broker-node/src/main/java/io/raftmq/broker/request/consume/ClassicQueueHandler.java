@@ -1,12 +1,12 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.LeaderContext;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;

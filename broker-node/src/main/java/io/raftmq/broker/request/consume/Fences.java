@@ -5,7 +5,7 @@ import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.FetchRange;
-import io.raftmq.broker.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;

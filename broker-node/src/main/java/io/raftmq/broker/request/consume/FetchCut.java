@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.partition.model.QueueEntry;
-import io.raftmq.broker.quota.Allowance;
+import io.raftmq.broker.request.quota.Allowance;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

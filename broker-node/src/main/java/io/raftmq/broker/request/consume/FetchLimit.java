@@ -2,9 +2,9 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.filter.Selection;
 import io.raftmq.broker.partition.model.QueueEntry;
-import io.raftmq.broker.read.Sifted;
-import io.raftmq.broker.runtime.LeaderContext;
-import io.raftmq.broker.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.read.Sifted;
+import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 

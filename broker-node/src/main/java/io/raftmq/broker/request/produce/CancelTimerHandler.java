@@ -5,11 +5,11 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.Cancelled;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.CancelTimerResponse;
 

@@ -3,10 +3,10 @@ package io.raftmq.broker.request.produce;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.model.held.HeldAccess;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.EndTransactionResponse;
 

@@ -1,19 +1,19 @@
 package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.disk.SendGate;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.result.Produced;
+import io.raftmq.broker.replica.disk.SendGate;
+import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.broker.runtime.LeaderContext;
-import io.raftmq.broker.runtime.PartitionRuntime;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.KeyedResult;

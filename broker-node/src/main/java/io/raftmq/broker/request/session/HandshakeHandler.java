@@ -1,8 +1,8 @@
 package io.raftmq.broker.request.session;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.identity.ClusterLineage;
-import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.cluster.identity.ClusterLineage;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;

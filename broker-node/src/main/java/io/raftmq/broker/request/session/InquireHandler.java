@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.session;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.identity.Identity;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.proto.DirectoryInfo;
 import io.raftmq.client.wire.proto.InquireRequest;

@@ -2,8 +2,8 @@ package io.raftmq.broker.request.session;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.identity.Identity;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.Build;

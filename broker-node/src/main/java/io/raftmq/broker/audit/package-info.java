@@ -1,5 +1,0 @@
-/** The audit log: who made which administrative change, when and from where. */
-@NullMarked
-package io.raftmq.broker.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The pages of users, quotas and the audit log. */
-@NullMarked
-package io.raftmq.broker.console.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The web console. Each area's package builds {@link io.raftmq.broker.console.view.Page}s and declares its {@link io.raftmq.broker.console.site.Action}s; the templates in src/main/jte render them. */
-@NullMarked
-package io.raftmq.broker.console;
-
-import org.jspecify.annotations.NullMarked;

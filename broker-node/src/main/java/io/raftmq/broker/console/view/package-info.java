@@ -1,5 +1,0 @@
-/** What a page consists of, and how its values are formatted and translated. */
-@NullMarked
-package io.raftmq.broker.console.view;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Starts, moves and stops the replicas of this node, and watches its disk. */
-@NullMarked
-package io.raftmq.broker.host;
-
-import org.jspecify.annotations.NullMarked;

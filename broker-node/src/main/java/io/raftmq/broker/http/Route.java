@@ -1,8 +1,0 @@
-package io.raftmq.broker.http;
-
-/**
- * One method and path that the server answers.
- *
- * @param pattern such as {@code /api/v1/topics/{topic}}; a parameter matches one path segment
- */
-public record Route(String method, String pattern, Need need) {}

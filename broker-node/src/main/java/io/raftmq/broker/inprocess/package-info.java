@@ -1,5 +1,0 @@
-/** Runs the client library inside the node, over {@link io.raftmq.broker.api.BrokerApi} instead of sockets. */
-@NullMarked
-package io.raftmq.broker.inprocess;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.raftmq.broker.monitor.export;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.grpc.GrpcGateway;
+import io.raftmq.broker.gateway.remoting.RemotingGateway;
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.monitor.stats.Stats;
+import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.replica.disk.DiskPressure;
+import io.raftmq.broker.replica.host.DiskWatch;
+import io.raftmq.broker.replica.host.PartitionHost;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
+import io.raftmq.broker.request.quota.Quotas;
+import io.raftmq.client.wire.text.Counts;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.placement.Repair;
+import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.RaftGroup;
+import io.raftmq.store.raft.RaftStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A running node as its operators see it.
+ *
+ * @param epoch of this process's registration; 0 while it has none
+ * @param rocketMq empty while the gateway is off or has not started
+ * @param grpc likewise
+ */
+public record NodeView(
+        BrokerConfig config,
+        WireServer server,
+        RaftStore store,
+        MetadataService meta,
+        Partitions partitions,
+        PartitionHost host,
+        BrokerCounters counters,
+        Quotas quotas,
+        Access access,
+        DiskWatch disk,
+        DiskPressure pressure,
+        Stats stats,
+        LongSupplier epoch,
+        Supplier<Optional<RemotingGateway>> rocketMq,
+        Supplier<Optional<GrpcGateway>> grpc) {
+
+    /** What still stands between this node and serving; empty when it is ready. */
+    public List<String> notReadyBecause() {
+        List<String> reasons = new ArrayList<>();
+        long registered = epoch.getAsLong();
+        boolean known = registered > 0
+                && meta.image()
+                        .node(config.nodeId())
+                        .map(node -> node.epoch() == registered)
+                        .orElse(false);
+        if (!known) {
+            reasons.add("not registered with the metadata group");
+        }
+        if (meta.leader().isEmpty()) {
+            reasons.add("the metadata group has no known leader");
+        }
+        if (!host.isCaughtUpWithMetadata()) {
+            reasons.add("replicas assigned to this node have not started yet");
+        }
+        if (config.rocketMq().isOn() && rocketMq.get().isEmpty()) {
+            reasons.add("the ports for RocketMQ clients are not open yet");
+        }
+        if (config.rocketMq().grpcPort() >= 0 && grpc.get().isEmpty()) {
+            reasons.add("the port for gRPC clients is not open yet");
+        }
+        long leaderless = partitions.all().stream()
+                .filter(partition -> !hasLeader(partition) && !cannotBeFilled(partition))
+                .count();
+        if (leaderless > 0) {
+            reasons.add(Counts.of(leaderless, "replica has", "replicas have") + " no known leader");
+        }
+        int behind = host.behind(pressure.waitingForRoom());
+        if (behind > 0) {
+            reasons.add(Counts.of(
+                    behind,
+                    "replica is still catching up with its leader",
+                    "replicas are still catching up with their leaders"));
+        }
+        return reasons;
+    }
+
+    /** Replicas here that know no leader. */
+    long leaderless() {
+        return partitions.all().stream()
+                .filter(partition -> !hasLeader(partition))
+                .count();
+    }
+
+    /** A new replica of a partition that has lost its majority, such as one that release 0.2.0 left offline. */
+    private boolean cannotBeFilled(PartitionRuntime replica) {
+        MetadataImage image = meta.image();
+        RaftGroup group = replica.group();
+        return group != null
+                && image.partition(replica.id())
+                        .filter(partition ->
+                                !partition.voters().contains(group.self()) && Repair.hasLostMajority(image, partition))
+                        .isPresent();
+    }
+
+    private static boolean hasLeader(PartitionRuntime partition) {
+        RaftGroup group = partition.group();
+        return partition.status().leads()
+                || (group != null && !group.isLeader() && group.leader().isPresent());
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * What operators look at: health, metrics and status over HTTP. It reads what other rooms show of themselves and changes
+ * nothing.
+ */
+@NullMarked
+package io.raftmq.broker.monitor.export;
+
+import org.jspecify.annotations.NullMarked;

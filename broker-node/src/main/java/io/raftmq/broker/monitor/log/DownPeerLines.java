@@ -1,0 +1,27 @@
+package io.raftmq.broker.monitor.log;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.Set;
+
+/**
+ * Leaves out what JRaft says for each group, and again with the messages sent meanwhile, while another node is down: gigabytes a
+ * day on a busy node. The node's failure detector says it once ("is suspect"), and once when the other is back.
+ */
+public final class DownPeerLines extends Filter<ILoggingEvent> {
+    private static final Set<String> REPEATED = Set.of(
+            "Fail to issue RPC to {}, consecutiveErrorTimes={}, error={}, groupId={}",
+            "Node {} PreVote to {} error: {}.",
+            "Node {} RequestVote to {} error: {}.");
+    /** The transport's own words; the same texts tell of a node that is there and whose replica is not. */
+    private static final String DOWN = " is down: ";
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+        return REPEATED.contains(event.getMessage())
+                        && event.getFormattedMessage().contains(DOWN)
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
+    }
+}

@@ -1,0 +1,143 @@
+package io.raftmq.broker.monitor.stats;
+
+import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.metrics.PartitionCounters;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
+import io.raftmq.client.wire.proto.FollowerLag;
+import io.raftmq.client.wire.proto.GroupStanding;
+import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Replica;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Collects the figures of the partitions that this node leads. Blocks; used by one thread. */
+final class LedPartitions {
+    /** Reads queued on the event loops at once, so that requests get their turn in between. */
+    private static final int WINDOW = 16;
+
+    private static final long WINDOW_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Partitions partitions;
+    private final BrokerCounters counters;
+    private Map<GroupId, PartitionReader> readers = Map.of();
+
+    LedPartitions(Partitions partitions, BrokerCounters counters) {
+        this.partitions = partitions;
+        this.counters = counters;
+    }
+
+    List<LedPartition> collect(MetadataImage image) throws InterruptedException {
+        refresh();
+        List<LedPartition> states = new ArrayList<>();
+        for (PartitionReader reader : readers.values()) {
+            LedPartition state = reader.state();
+            if (state != null) {
+                states.add(state);
+            }
+        }
+        forgetDeleted(states, image);
+        return states.stream().map(state -> complete(state, image)).toList();
+    }
+
+    private void refresh() throws InterruptedException {
+        long deadline = System.nanoTime() + WAIT_NANOS;
+        Map<GroupId, PartitionReader> current = new HashMap<>();
+        Semaphore finished = new Semaphore(0);
+        int waiting = 0;
+        for (PartitionRuntime partition : partitions.all()) {
+            if (!partition.status().leads()) {
+                continue;
+            }
+            PartitionReader known = readers.get(partition.id());
+            PartitionReader reader = known != null && known.isFor(partition) ? known : new PartitionReader(partition);
+            current.put(partition.id(), reader);
+            if (reader.needsRead()) {
+                long patience = Math.min(WINDOW_WAIT_NANOS, deadline - System.nanoTime());
+                if (waiting >= WINDOW && finished.tryAcquire(WINDOW / 2, patience, TimeUnit.NANOSECONDS)) {
+                    waiting -= WINDOW / 2;
+                }
+                var unused = reader.read().thenRun(finished::release);
+                waiting++;
+            }
+        }
+        readers = current;
+        var unused = finished.tryAcquire(waiting, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    /** A group's counters in a topic go together, so that their sum never falls. */
+    private void forgetDeleted(List<LedPartition> states, MetadataImage image) {
+        Map<Long, Set<String>> withProgress = new HashMap<>();
+        for (LedPartition state : states) {
+            Set<String> names = withProgress.computeIfAbsent(state.getTopicUid(), uid -> new HashSet<>());
+            state.getGroupsList().forEach(group -> names.add(group.getGroup()));
+        }
+        counters.forgetTopics(image::wasDeleted);
+        counters.partitions()
+                .forEach((id, partition) -> partition.retainGroups(name -> image.groups()
+                                .containsKey(GroupKeys.group(name))
+                        || withProgress.getOrDefault(id.topicUid(), Set.of()).contains(name)));
+    }
+
+    private LedPartition complete(LedPartition state, MetadataImage image) {
+        GroupId id = Baseline.idOf(state);
+        PartitionCounters counted = counters.partition(id);
+        LedPartition.Builder all = state.toBuilder()
+                .setMessagesIn(counted.in().messages())
+                .setBytesIn(counted.in().bytes())
+                .setMessagesOut(counted.out().messages())
+                .setBytesOut(counted.out().bytes());
+        Map<String, PartitionCounters.Flow> delivered = new HashMap<>();
+        counted.groups().forEach((name, group) -> delivered.put(name, group.out()));
+        for (int i = 0; i < state.getGroupsCount() && !delivered.isEmpty(); i++) {
+            PartitionCounters.Flow out = delivered.remove(state.getGroups(i).getGroup());
+            if (out != null) {
+                all.setGroups(
+                        i,
+                        state.getGroups(i).toBuilder()
+                                .setMessagesOut(out.messages())
+                                .setBytesOut(out.bytes()));
+            }
+        }
+        delivered.forEach((group, out) -> all.addGroups(GroupStanding.newBuilder()
+                .setGroup(group)
+                .setOffset(-1)
+                .setMessagesOut(out.messages())
+                .setBytesOut(out.bytes())));
+        PartitionRuntime partition = partitions.get(id);
+        RaftGroup raft = partition == null ? null : partition.group();
+        Partition placement = image.partitions().get(id);
+        if (raft != null && placement != null) {
+            addFollowers(all, placement.replicas(), false, raft, image);
+            addFollowers(all, placement.learners(), true, raft, image);
+        }
+        return all.build();
+    }
+
+    private static void addFollowers(
+            LedPartition.Builder to, List<Replica> replicas, boolean learners, RaftGroup leader, MetadataImage image) {
+        for (Replica replica : replicas) {
+            if (!replica.peer().equals(leader.self())) {
+                Node node = image.nodes().get(replica.node());
+                boolean online = node != null && node.alive() && node.peer().equals(replica.peer());
+                to.addFollowers(FollowerLag.newBuilder()
+                        .setNodeId(replica.node())
+                        .setEntries(leader.lag(replica.peer()).orElse(-1L))
+                        .setInSync(online && leader.isCaughtUp(replica.peer()))
+                        .setLearner(learners));
+            }
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftmq.broker.monitor.stats;
+
+import io.raftmq.broker.metrics.Elections;
+import io.raftmq.client.wire.Build;
+import io.raftmq.client.wire.RefusalRows;
+import io.raftmq.client.wire.proto.ConnectionCount;
+import io.raftmq.client.wire.proto.ElectionReport;
+import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.QuarantinedReplica;
+import io.raftmq.client.wire.proto.ScrubState;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
+import io.raftmq.store.StoreStats;
+import io.raftmq.store.raft.Scrubber;
+import java.io.File;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/** Builds this node's report. Blocks; used by one thread. */
+final class NodeReporter {
+    /** The report must fit into a frame. */
+    private static final int MAX_PARTITION_BYTES = 6 << 20;
+
+    private static final int MAX_REFUSAL_BYTES = 256 << 10;
+    private static final int MAX_QUARANTINED = 1_000;
+    private static final int MAX_REASON_CHARS = 300;
+
+    private final StatsSources node;
+    private final LedPartitions partitions;
+    private final Certificates certificates;
+    private final HostProbe host;
+    private final Map<String, IntSupplier> connections;
+    private final long startedMs = System.currentTimeMillis();
+    private final long startedNanos = System.nanoTime();
+
+    NodeReporter(StatsSources node, Map<String, IntSupplier> connections, Certificates certificates) {
+        this.certificates = certificates;
+        this.node = node;
+        this.connections = connections;
+        host = new HostProbe(node.store().logWrites(), startedNanos);
+        partitions = new LedPartitions(node.partitions(), node.counters());
+    }
+
+    NodeReport report() {
+        MetadataImage image = node.image().get();
+        NodeReport.Builder report = NodeReport.newBuilder();
+        addPartitions(report, image);
+        addDisk(report);
+        report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
+        Runtime jvm = Runtime.getRuntime();
+        report.setNodeId(node.config().nodeId())
+                .setVersion(Build.CURRENT.version())
+                .setCertificateExpiryMs(certificates.firstExpiryMs().orElse(0))
+                .setStartedMs(startedMs)
+                .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
+                .setHeapUsedBytes(jvm.totalMemory() - jvm.freeMemory())
+                .setHeapMaxBytes(jvm.maxMemory())
+                .setClockOffsetMs(node.store().clockOffsetMillis())
+                .setReplicas(node.partitions().all().size())
+                .setHost(host.read(System.nanoTime())
+                        .setScrubIntervalMs(
+                                node.config().storage().scrubInterval().toMillis()))
+                .addAllRefusals(RefusalRows.fitting(node.counters().refusals().recent(), MAX_REFUSAL_BYTES))
+                .setScrub(scrub(node.store().scrubber()));
+        connections.forEach((protocol, count) -> report.addConnections(
+                ConnectionCount.newBuilder().setProtocol(protocol).setConnections(count.getAsInt())));
+        node.quarantine().reasons().entrySet().stream()
+                .limit(MAX_QUARANTINED)
+                .forEach(each -> report.addQuarantined(QuarantinedReplica.newBuilder()
+                        .setTopicUid(each.getKey().topicUid())
+                        .setPartition(each.getKey().partition())
+                        .setReason(each.getValue()
+                                .substring(0, Math.min(each.getValue().length(), MAX_REASON_CHARS)))));
+        node.counters().elections().last().forEach(won -> report.addElections(election(won, image)));
+        return report.build();
+    }
+
+    private void addPartitions(NodeReport.Builder report, MetadataImage image) {
+        try {
+            long bytes = 0;
+            for (LedPartition partition : partitions.collect(image)) {
+                if (bytes + partition.getSerializedSize() <= MAX_PARTITION_BYTES) {
+                    bytes += partition.getSerializedSize();
+                    report.addPartitions(partition);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the node is stopping");
+        }
+    }
+
+    private void addDisk(NodeReport.Builder report) {
+        StoreStats store = node.store().stats();
+        File directory = node.config().dataDir().toFile();
+        report.setDiskUsedPercent(node.disk().usedPercent())
+                .setDiskFull(node.disk().refusesSends())
+                .setDisk(node.pressure().state().toBuilder()
+                        .addAllEarlyDeletions(node.counters().earlyDeletions().outsideLedgers()))
+                .setDiskTotalBytes(directory.getTotalSpace())
+                .setDiskFreeBytes(directory.getUsableSpace())
+                .setDiskStalledMs(node.store().diskStalledMillis())
+                .setLogBytes(store.logBytes())
+                .setStateBytes(store.stateBytes());
+    }
+
+    private static ScrubState scrub(Scrubber scrubber) {
+        return ScrubState.newBuilder()
+                .setAgeMs(scrubber.age().toMillis())
+                .setRunning(scrubber.lastRequested()
+                        .filter(pass -> !pass.finished())
+                        .isPresent())
+                .setBytesRead(scrubber.bytesRead())
+                .setEntriesRepaired(scrubber.entriesRepaired())
+                .setEntriesUnrepairable(scrubber.unrepairedEntries().size())
+                .setCorruptFiles(scrubber.corruptFiles().size())
+                .build();
+    }
+
+    private static ElectionReport election(Elections.Won won, MetadataImage image) {
+        return ElectionReport.newBuilder()
+                .setTopicUid(won.partition().topicUid())
+                .setPartition(won.partition().partition())
+                .setTerm(won.term())
+                .setTimeMs(won.timeMs())
+                .setDurationMs(TimeUnit.NANOSECONDS.toMillis(won.nanos()))
+                .setCause(won.cause())
+                .setPreviousLeader(Optional.ofNullable(won.previous())
+                        .flatMap(image::nodeAt)
+                        .map(Node::id)
+                        .orElse(-1))
+                .build();
+    }
+}

@@ -1,0 +1,162 @@
+package io.raftmq.broker.monitor.stats;
+
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.query.GroupBacklog;
+import io.raftmq.broker.partition.query.GroupLedgers;
+import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.PartitionStatus;
+import io.raftmq.client.wire.proto.GroupStanding;
+import io.raftmq.client.wire.proto.LedPartition;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads one partition's state for one term of leadership, on the partition's loop and in short tasks. It reads again only if the
+ * state may have changed, and has at most one read in progress.
+ */
+final class PartitionReader {
+    private static final int GROUPS_PER_TASK = 32;
+    /** For so long the previous figures stand in for a read that has not finished. */
+    private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
+
+    private final PartitionRuntime partition;
+    private final long reportVersion;
+    private volatile @Nullable Reading last;
+    private CompletableFuture<Boolean> inProgress = CompletableFuture.completedFuture(true);
+    private long begunNanos;
+
+    /** @param storeTimes by offset; the next read reuses them, since a lookup may go to the disk */
+    private record Reading(long appliedIndex, LedPartition state, boolean hasRetries, Map<Long, Long> storeTimes) {}
+
+    PartitionReader(PartitionRuntime partition) {
+        this.partition = partition;
+        reportVersion = partition.status().reportVersion();
+    }
+
+    /** False once leadership has changed: a read that began before may never finish. */
+    boolean isFor(PartitionRuntime current) {
+        return current == partition && current.status().reportVersion() == reportVersion;
+    }
+
+    /** A retry becomes ready without a log entry. */
+    boolean needsRead() {
+        Reading known = last;
+        return inProgress.isDone()
+                && (known == null
+                        || known.hasRetries()
+                        || known.appliedIndex() != partition.status().appliedIndex());
+    }
+
+    CompletableFuture<Boolean> read() {
+        Pass pass = new Pass();
+        inProgress = pass.done;
+        begunNanos = System.nanoTime();
+        pass.submit(pass::begin);
+        return pass.done;
+    }
+
+    /** The offsets and groups, without counters and replicas; null if they are not known. */
+    @Nullable
+    LedPartition state() {
+        Reading known = last;
+        boolean stuck = !inProgress.isDone() && System.nanoTime() - begunNanos > STALE_NANOS;
+        return known == null || stuck ? null : known.state();
+    }
+
+    private final class Pass {
+        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+        private final LedPartition.Builder state = LedPartition.newBuilder();
+        private final Map<Long, Long> storeTimes = new HashMap<>();
+        private Iterator<String> groups = Collections.emptyIterator();
+        private long appliedIndex;
+        private boolean hasRetries;
+
+        void submit(Consumer<LeaderContext> step) {
+            partition.whileLeading(leader -> {
+                try {
+                    step.accept(leader);
+                } catch (RuntimeException e) {
+                    LOG.warn("partition {}: cannot read its statistics: {}", partition.id(), e.toString());
+                    last = null;
+                    done.complete(false);
+                }
+            });
+        }
+
+        void begin(LeaderContext leader) {
+            PartitionMachine machine = leader.machine();
+            PartitionStatus status = partition.status();
+            appliedIndex = status.appliedIndex();
+            groups = machine.groups().names().iterator();
+            state.setTopicUid(partition.id().topicUid())
+                    .setPartition(partition.id().partition())
+                    .setTerm(status.servingTerm())
+                    .setLogStartOffset(machine.logStartOffset())
+                    .setEndOffset(machine.endOffset())
+                    .setBytes(machine.retainedBytes())
+                    .setOldestStoreTimeMs(storeTime(machine, machine.logStartOffset()))
+                    .setPendingTimers(status.pendingTimers())
+                    .setOpenTransactions(status.openTransactions());
+            readGroups(leader);
+        }
+
+        void readGroups(LeaderContext leader) {
+            for (int i = 0; i < GROUPS_PER_TASK && groups.hasNext(); i++) {
+                String name = groups.next();
+                GroupBacklog backlog = leader.machine().groups().backlog(name, leader.nowMs());
+                if (backlog != null) {
+                    state.addGroups(standing(name, backlog, leader.machine()));
+                    hasRetries |= backlog.retrying() > 0;
+                }
+            }
+            if (groups.hasNext()) {
+                submit(this::readGroups);
+            } else {
+                last = new Reading(appliedIndex, state.build(), hasRetries, storeTimes);
+                done.complete(true);
+            }
+        }
+
+        private GroupStanding standing(String name, GroupBacklog backlog, PartitionMachine machine) {
+            GroupStanding.Builder standing = GroupStanding.newBuilder()
+                    .setGroup(name)
+                    .setOffset(backlog.offset())
+                    .setLag(backlog.lag())
+                    .setInFlight(backlog.inFlight())
+                    .setRetrying(backlog.retrying())
+                    .setFifoWaiting(backlog.lanes().parked())
+                    .setBlockedMessageGroups(backlog.lanes().blocked())
+                    .setDeadLetters(backlog.deadLetters());
+            GroupLedgers.SpaceLoss loss = machine.ledgers().deletedForSpace(name);
+            standing.setDeletedForSpace(loss.messages()).setDeletedForSpaceMs(loss.lastMs());
+            if (backlog.lag() > 0 && backlog.oldestUnacked() >= 0) {
+                standing.setOldestUnackedMs(storeTime(machine, backlog.oldestUnacked()))
+                        .setOldestReadyMs(storeTime(machine, backlog.offset()));
+            }
+            return standing.build();
+        }
+
+        /** A message that retention has passed counts as old as the oldest retained one. */
+        private long storeTime(PartitionMachine machine, long offset) {
+            long retained = Math.max(offset, machine.logStartOffset());
+            if (retained >= machine.endOffset()) {
+                return 0;
+            }
+            Reading before = last;
+            Long known = before == null ? null : before.storeTimes().get(retained);
+            return storeTimes.computeIfAbsent(
+                    retained, at -> known != null ? known : machine.messages().storeTimeMs(at));
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.raftmq.broker.monitor.stats;
+
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.replica.runtime.Subscribers;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.GroupStanding;
+import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.GroupId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the metadata and the nodes' reports into one {@link ClusterStats}. Used once. */
+final class SnapshotBuilder {
+    private final MetadataImage image;
+    private final Baseline baseline;
+    private final long nowMs;
+    private final Map<GroupId, Reported> reported = new HashMap<>();
+    private final Map<String, List<String>> subscribers = new HashMap<>();
+    private final Map<Integer, List<PartitionStats>> ledByNode = new HashMap<>();
+    private final Map<String, List<SubscriptionStats>> byGroup = new HashMap<>();
+
+    private record Reported(NodeReport node, LedPartition partition) {}
+
+    SnapshotBuilder(MetadataImage image, Baseline baseline, long nowMs) {
+        this.image = image;
+        this.baseline = baseline;
+        this.nowMs = nowMs;
+    }
+
+    /** @param failures why each node without a report has none */
+    ClusterStats build(Map<Integer, NodeReport> reports, Map<Integer, String> failures) {
+        for (NodeReport node : reports.values()) {
+            for (LedPartition partition : node.getPartitionsList()) {
+                // A deposed leader may not know it yet.
+                reported.merge(
+                        Baseline.idOf(partition),
+                        new Reported(node, partition),
+                        (a, b) -> a.partition().getTerm() >= b.partition().getTerm() ? a : b);
+            }
+        }
+        for (ConsumerGroup group : image.groups().values()) {
+            byGroup.put(group.name(), new ArrayList<>());
+            for (String topic : group.subscriptions().keySet()) {
+                subscribers.computeIfAbsent(topic, name -> new ArrayList<>()).add(group.name());
+            }
+        }
+        SortedMap<String, TopicStats> topics = new TreeMap<>();
+        image.topics().values().forEach(topic -> topics.put(topic.name(), topic(topic)));
+        boolean complete = topics.values().stream().allMatch(TopicStats::isComplete);
+        SortedMap<String, GroupStats> groups = new TreeMap<>();
+        byGroup.forEach((name, subscriptions) ->
+                groups.put(name, group(name, subscriptions, topics.get(SystemTopic.DEAD.of(name)), complete)));
+        List<NodeStats> nodes = image.nodes().values().stream()
+                .map(node -> node(node, reports.get(node.id()), failures))
+                .toList();
+        return new ClusterStats(nowMs, image, nodes, topics, groups);
+    }
+
+    private NodeStats node(Node node, @Nullable NodeReport report, Map<Integer, String> failures) {
+        if (report == null) {
+            String why = failures.getOrDefault(node.id(), "it has just joined");
+            return new NodeStats(node, NodeReport.getDefaultInstance(), why, List.of(), Rates.NONE);
+        }
+        List<PartitionStats> led = List.copyOf(ledByNode.getOrDefault(node.id(), List.of()));
+        return new NodeStats(
+                node, report, "", led, led.stream().map(PartitionStats::rates).reduce(Rates.NONE, Rates::plus));
+    }
+
+    /** @param deadLetters the topic in which a classic group keeps them */
+    private GroupStats group(
+            String name, List<SubscriptionStats> topics, @Nullable TopicStats deadLetters, boolean clusterComplete) {
+        Optional<ConsumerGroup> registration = image.group(name);
+        // Only the partitions know which topics pull consumers and readers of dead letters consume.
+        boolean topicsKnown = registration
+                .filter(group ->
+                        group.subscriptions().keySet().stream().noneMatch(topic -> SystemTopic.DLQ.matches(topic)))
+                .isPresent();
+        topics.sort(Comparator.comparing(SubscriptionStats::topic));
+        boolean mirrored = registration
+                .filter(group ->
+                        group.takenOver() || (!group.classic() && image.featureLevel() >= FeatureLevel.TAKEOVER))
+                .isPresent();
+        Backlog dead = Backlog.ofDeadLetters(deadLetters == null || mirrored ? 0 : deadLetters.messages());
+        return new GroupStats(
+                name,
+                registration,
+                List.copyOf(topics),
+                topicsKnown ? topics.stream().allMatch(SubscriptionStats::complete) : clusterComplete,
+                topics.stream().map(SubscriptionStats::backlog).reduce(dead, Backlog::plus),
+                topics.stream().map(SubscriptionStats::rates).reduce(Rates.NONE, Rates::plus));
+    }
+
+    private TopicStats topic(Topic topic) {
+        Predicate<String> lookUp = Subscribers.of(image, topic.uid());
+        Map<String, Boolean> known = new HashMap<>();
+        Predicate<String> subscribes = name -> known.computeIfAbsent(name, lookUp::test);
+        List<PartitionStats> partitions = new ArrayList<>();
+        Set<String> names = new TreeSet<>(subscribers.getOrDefault(topic.name(), List.of()));
+        Rates rates = Rates.NONE;
+        for (Partition placement : image.partitionsOf(topic)) {
+            PartitionStats partition = partition(topic, placement, subscribes);
+            partitions.add(partition);
+            names.addAll(partition.groups().keySet());
+            rates = rates.plus(partition.rates());
+        }
+        List<SubscriptionStats> groups = new ArrayList<>();
+        Backlog backlog = Backlog.NONE;
+        for (String name : names) {
+            SubscriptionStats group = subscription(name, topic, partitions, countsUnstarted(name, topic));
+            byGroup.computeIfAbsent(group.group(), absent -> new ArrayList<>()).add(group);
+            if (!DeadLetterNames.isReader(name)) {
+                groups.add(group);
+                backlog = backlog.plus(group.backlog());
+            }
+        }
+        return new TopicStats(topic, List.copyOf(partitions), List.copyOf(groups), backlog, rates);
+    }
+
+    private boolean countsUnstarted(String name, Topic topic) {
+        return Subscribers.countsUnstarted(image.groups().get(name), topic.name());
+    }
+
+    private SubscriptionStats subscription(
+            String name, Topic topic, List<PartitionStats> partitions, boolean countsUnstarted) {
+        Backlog backlog = Backlog.NONE;
+        Rates rates = Rates.NONE;
+        boolean started = false;
+        boolean complete = true;
+        for (PartitionStats partition : partitions) {
+            complete &= !partition.isMissing();
+            GroupProgress progress = partition.groups().get(name);
+            if (progress != null) {
+                started |= progress.offset() >= 0;
+                backlog = backlog.plus(progress.backlog());
+                rates = rates.plus(progress.rates());
+            } else if (countsUnstarted && partition.messages() > 0) {
+                backlog = backlog.plus(partition.fromEarliest(nowMs).backlog());
+            }
+        }
+        if (topic.name()
+                .equals(SystemTopic.RETRY.of(name))) { // RocketMQ's classic groups retry through delayed messages
+            long timers = partitions.stream()
+                    .mapToLong(each -> each.report().getPendingTimers())
+                    .sum();
+            backlog = backlog.plus(new Backlog(timers, 0, 0, timers, 0, 0, 0, 0, 0));
+        }
+        return new SubscriptionStats(
+                DeadLetterNames.readerOf(name), GroupKeys.topic(name, topic.name()), started, complete, backlog, rates);
+    }
+
+    private PartitionStats partition(Topic topic, Partition placement, Predicate<String> subscribes) {
+        Reported found = reported.get(placement.id());
+        if (found == null || found.partition().getTerm() < placement.term()) {
+            return new PartitionStats(
+                    topic.name(), placement, -1, LedPartition.getDefaultInstance(), Rates.NONE, Map.of());
+        }
+        LedPartition report = found.partition();
+        Baseline.Change change = baseline.change(found.node(), report);
+        Map<String, GroupProgress> groups = new HashMap<>();
+        for (GroupStanding group : report.getGroupsList()) {
+            String name = group.getGroup();
+            Backlog backlog = Backlog.of(group, subscribes.test(name), nowMs);
+            if (group.getOffset() < 0 && countsUnstarted(name, topic)) {
+                long retained = report.getEndOffset() - report.getLogStartOffset();
+                backlog = backlog.plus(Backlog.unread(retained, report.getOldestStoreTimeMs(), nowMs));
+            }
+            Rates rates = change.groups().getOrDefault(name, Rates.NONE);
+            groups.put(name, new GroupProgress(report.getPartition(), group.getOffset(), backlog, rates));
+        }
+        PartitionStats partition = new PartitionStats(
+                topic.name(),
+                placement,
+                found.node().getNodeId(),
+                report,
+                change.partition(),
+                Collections.unmodifiableMap(groups));
+        ledByNode.computeIfAbsent(partition.leader(), node -> new ArrayList<>()).add(partition);
+        return partition;
+    }
+}

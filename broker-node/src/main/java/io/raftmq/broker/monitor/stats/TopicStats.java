@@ -1,0 +1,55 @@
+package io.raftmq.broker.monitor.stats;
+
+import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.meta.model.Topic;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * One topic in a snapshot. Sums leave out missing partitions.
+ *
+ * @param partitions all of them, by number
+ * @param groups those that subscribe to it or have progress in it, by name
+ * @param backlog of all those groups together
+ */
+public record TopicStats(
+        Topic topic, List<PartitionStats> partitions, List<SubscriptionStats> groups, Backlog backlog, Rates rates) {
+    public String name() {
+        return topic.name();
+    }
+
+    public boolean isComplete() {
+        return partitions.stream().noneMatch(PartitionStats::isMissing);
+    }
+
+    /** Retained messages. */
+    public long messages() {
+        return partitions.stream().mapToLong(PartitionStats::messages).sum();
+    }
+
+    /** Retained bytes, of one replica. */
+    public long bytes() {
+        return sum(LedPartition::getBytes);
+    }
+
+    public long pendingTimers() {
+        return sum(LedPartition::getPendingTimers);
+    }
+
+    public long openTransactions() {
+        return sum(LedPartition::getOpenTransactions);
+    }
+
+    /** The store time of the oldest retained message; 0 if there is none. */
+    public long oldestStoreTimeMs() {
+        return partitions.stream()
+                .mapToLong(partition -> partition.report().getOldestStoreTimeMs())
+                .filter(timeMs -> timeMs > 0)
+                .min()
+                .orElse(0);
+    }
+
+    private long sum(ToLongFunction<LedPartition> value) {
+        return partitions.stream().map(PartitionStats::report).mapToLong(value).sum();
+    }
+}

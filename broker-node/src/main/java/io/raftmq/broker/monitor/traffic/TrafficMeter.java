@@ -1,0 +1,147 @@
+package io.raftmq.broker.monitor.traffic;
+
+import io.raftmq.client.wire.proto.TrafficFigures;
+import io.raftmq.client.wire.proto.TrafficReport;
+import io.raftmq.client.wire.proto.TrafficRequest;
+import io.raftmq.store.GroupId;
+import java.time.LocalDate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Turns successive samples of partitions into message counts by topic and group. Thread-safe. */
+final class TrafficMeter {
+    /** Further topics and groups count only in the node's totals. */
+    private static final int MAX_SERIES = 20_000;
+
+    private static final int MAX_LISTED = 10_000;
+
+    private final Map<GroupId, PartitionSample> samples = new HashMap<>();
+    private final Flow stored = new Flow();
+    private final Flow consumed = new Flow();
+    private long tick;
+    private long tickMs;
+    private LocalDate today;
+
+    private record Key(long topicUid, String group) {}
+
+    TrafficMeter(long nowMs, LocalDate today) {
+        this.tickMs = nowMs;
+        this.today = today;
+    }
+
+    synchronized long tickMs() {
+        return tickMs;
+    }
+
+    /** The applied index of a partition's last sample; -1 if it has none. */
+    synchronized long sampledIndex(GroupId id) {
+        PartitionSample sample = samples.get(id);
+        return sample == null ? -1 : sample.appliedIndex();
+    }
+
+    /** @param firstNew used for a partition's first sample: older messages were counted by its previous leader */
+    synchronized void record(PartitionSample sample, long firstNew) {
+        PartitionSample before = samples.put(sample.id(), sample);
+        long topicUid = sample.id().topicUid();
+        long from = before == null ? firstNew : before.endOffset();
+        stored.add(new Key(topicUid, ""), sample.endOffset() - from);
+        sample.groups().forEach((group, now) -> {
+            PartitionSample.Position then =
+                    before == null ? null : before.groups().get(group);
+            if (then == null || then.resets() == now.resets()) {
+                consumed.add(new Key(topicUid, group), now.consumed() - (then == null ? from : then.consumed()));
+            }
+        });
+    }
+
+    synchronized void retain(Predicate<GroupId> led) {
+        samples.keySet().removeIf(led.negate());
+    }
+
+    /** Begins the next tick. */
+    synchronized void tick(long nowMs, LocalDate date) {
+        tick++;
+        tickMs = nowMs;
+        if (!date.equals(today)) {
+            today = date;
+            stored.midnight();
+            consumed.midnight();
+        }
+    }
+
+    synchronized TrafficReport.Builder report(TrafficRequest request, long nowMs) {
+        long topicUid = request.getTopicUid();
+        String group = request.getGroup();
+        double seconds = Math.max(0, nowMs - tickMs) / 1_000.0;
+        TrafficReport.Builder report = TrafficReport.newBuilder()
+                .setStored(stored.figures(topicUid, "", seconds))
+                .setConsumed(consumed.figures(topicUid, group, seconds));
+        Set<String> groups = new HashSet<>();
+        Set<Long> topics = new HashSet<>();
+        for (PartitionSample sample : samples.values()) {
+            if (topicUid != 0 && sample.id().topicUid() != topicUid) {
+                continue;
+            }
+            if (topicUid != 0 && groups.size() < MAX_LISTED) {
+                groups.addAll(sample.groups().keySet());
+            }
+            if (sample.groups().containsKey(group)) {
+                topics.add(sample.id().topicUid());
+            }
+            long oldest = report.getOldestStoreTimeMs();
+            if (sample.oldestMs() > 0 && (oldest == 0 || sample.oldestMs() < oldest)) {
+                report.setOldestStoreTimeMs(sample.oldestMs());
+            }
+            report.setPartitions(report.getPartitions() + 1)
+                    .setPendingTimers(report.getPendingTimers() + sample.pendingTimers());
+        }
+        return report.addAllGroups(groups).addAllTopicUids(topics);
+    }
+
+    /** The counts of one direction. */
+    private final class Flow {
+        private final Map<Key, TrafficSeries> series = new HashMap<>();
+        private final TrafficSeries all = new TrafficSeries();
+        private long total;
+        private long atMidnight;
+        private long atPreviousMidnight;
+
+        void add(Key key, long messages) {
+            if (messages <= 0) {
+                return;
+            }
+            total += messages;
+            all.add(tick, messages);
+            if (series.size() < MAX_SERIES || series.containsKey(key)) {
+                series.computeIfAbsent(key, absent -> new TrafficSeries()).add(tick, messages);
+            }
+        }
+
+        void midnight() {
+            atPreviousMidnight = atMidnight;
+            atMidnight = total;
+            series.values().removeIf(each -> each.isIdleForADay(tick));
+        }
+
+        TrafficFigures figures(long topicUid, String group, double seconds) {
+            TrafficFigures.Builder sum = TrafficFigures.newBuilder()
+                    .setTotal(total)
+                    .setTotalAtMidnight(atMidnight)
+                    .setTotalAtPreviousMidnight(atPreviousMidnight);
+            if (topicUid == 0 && group.isEmpty()) {
+                all.addTo(sum, tick, seconds);
+                return sum.build();
+            }
+            series.forEach((key, each) -> {
+                if ((topicUid == 0 || key.topicUid() == topicUid)
+                        && (group.isEmpty() || key.group().equals(group))) {
+                    each.addTo(sum, tick, seconds);
+                }
+            });
+            return sum.build();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Reads and filters record batches from the log, off the event loops. */
-@NullMarked
-package io.raftmq.broker.read;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+package io.raftmq.broker.replica.disk;
+
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.replica.host.ByteBudget;
+import io.raftmq.broker.replica.host.DiskWatch;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.Failure;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.RaftGroup;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Admits a send if the leader and a quorum of the partition have room for it. Thread-safe; does not block. */
+public final class SendGate {
+    private static final int RETRY_MS = 1_000;
+
+    private final DiskWatch disk;
+    private final ClusterDisks disks;
+
+    public SendGate(DiskWatch disk, ClusterDisks disks) {
+        this.disk = disk;
+        this.disks = disks;
+    }
+
+    /**
+     * Null if the send may go on to the partition. A follower lets it, so that the sender learns who leads.
+     *
+     * @param retry whether it goes to a classic group's retry or dead-letter topic. Full nodes take those while their logs can: the
+     *     group cannot commit past the original before, so its backlog would never free any space
+     */
+    public @Nullable Failure refusal(@Nullable RaftGroup group, int bytes, boolean retry) {
+        if (group == null || !group.isLeader()) {
+            return null;
+        }
+        boolean fitsHere = retry ? disk.admitsRetry(bytes) : disk.admits(bytes);
+        if (fitsHere && !disks.hasPeerReports()) {
+            return null;
+        }
+        Set<PeerAddress> voters = group.membership().voters();
+        int withRoom = fitsHere ? 1 : 0;
+        boolean lacking = !fitsHere;
+        for (PeerAddress voter : voters) {
+            if (!voter.equals(group.self())) {
+                ByteBudget budget = disks.of(voter).sends();
+                boolean fits =
+                        (retry || !disks.of(voter).isFull()) && (fitsHere ? budget.take(bytes) : budget.left() > bytes);
+                lacking |= !fits;
+                withRoom += fits && group.isReachable(voter) ? 1 : 0;
+            }
+        }
+        boolean quorum = withRoom > voters.size() / 2;
+        if (!lacking || (quorum && fitsHere)) {
+            return null;
+        }
+        return quorum
+                ? Failures.notLeader(
+                        ErrorCode.NOT_LEADER,
+                        "this node's disk is nearly full; retry, since another replica has room to lead",
+                        null,
+                        false)
+                : Failures.of(
+                        ErrorCode.DISK_FULL,
+                        "the disk is nearly full on too many of the partition's nodes; sends are refused until space is freed",
+                        RETRY_MS);
+    }
+}

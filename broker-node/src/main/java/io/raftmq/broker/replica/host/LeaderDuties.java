@@ -1,0 +1,137 @@
+package io.raftmq.broker.replica.host;
+
+import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.replica.runtime.Audience;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
+import io.raftmq.broker.replica.runtime.Retentions;
+import io.raftmq.broker.replica.runtime.Subscribers;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.placement.LeaderBalance;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * What this node does for the partitions it leads, besides serving: reports them, leads them to the membership that the
+ * metadata wants, hands leadership to preferred leaders, applies retention, drops deleted consumer groups. Everything is
+ * decided from the newest image against what is, so nothing is lost with a report or a step that failed. Owned by the
+ * host's thread.
+ */
+final class LeaderDuties {
+
+    private static final long TRANSFER_LAG = 1_000;
+
+    private final int nodeId;
+    private final Partitions partitions;
+    private final PeerSpace peers;
+    private final MembershipMover mover;
+    private final DeletedGroups deletedGroups = new DeletedGroups();
+
+    private final LongSupplier monotonicNanos;
+    private final LeadAttempts attempts = new LeadAttempts();
+    private final TransferRound round = new TransferRound();
+
+    LeaderDuties(
+            int nodeId, Partitions partitions, PartitionReports reports, PeerSpace peers, LongSupplier monotonicNanos) {
+
+        this.nodeId = nodeId;
+        this.partitions = partitions;
+        this.mover = new MembershipMover(nodeId, peers, reports::report);
+        this.peers = peers;
+
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    /** Reports and leads on all partitions led here, and has them forget deleted consumer groups. */
+    void attend(MetadataImage image) {
+        deletedGroups.attend(partitions.all(), image);
+        // Apart from the look at all of them, for the same reason as the host's starts.
+        partitions.all().stream()
+                .filter(runtime -> needsAttention(image, runtime))
+                .toList()
+                .forEach(runtime -> attend(image, runtime));
+    }
+
+    private static boolean needsAttention(MetadataImage image, PartitionRuntime runtime) {
+        long term = runtime.status().servingTerm();
+        return term > 0
+                && image.partition(runtime.id())
+                        .filter(known -> !known.isAtRest(term, runtime.status().reportVersion()))
+                        .isPresent();
+    }
+
+    /** Reports and leads on one partition, if it is led here. */
+    void attend(MetadataImage image, GroupId id) {
+        PartitionRuntime runtime = partitions.get(id);
+        if (runtime != null) {
+            attend(image, runtime);
+        }
+    }
+
+    private void attend(MetadataImage image, PartitionRuntime runtime) {
+        RaftGroup group = runtime.group();
+        long term = runtime.status().servingTerm();
+        long version = runtime.status().reportVersion();
+        if (group != null && term > 0) {
+            image.partition(runtime.id()).ifPresent(known -> mover.attend(group, known, term, version));
+        }
+    }
+
+    /**
+     * Hands some partitions to their preferred leaders; the others follow in later rounds.
+     *
+     * @return whether more may be due soon: the round was full, or the last one is not over
+     */
+    boolean balance(MetadataImage image) {
+        attempts.forget(id -> partitions.get(id) == null);
+        long now = monotonicNanos.getAsLong();
+        List<LeaderBalance.Transfer> due = LeaderBalance.transfers(image, nodeId);
+        if (!round.tryBegin(due.stream().map(LeaderBalance.Transfer::group), now)) {
+            return true;
+        }
+        for (LeaderBalance.Transfer transfer : due) {
+            if (!peers.mayLead(transfer.to())) {
+                attempts.reset(transfer.group()); // the lead returns as soon as there is room
+                continue;
+            }
+            PartitionRuntime runtime = partitions.get(transfer.group());
+            RaftGroup group = runtime == null ? null : runtime.group();
+            if (runtime != null
+                    && group != null
+                    && group.isLeader()
+                    && group.lag(transfer.to()).map(lag -> lag <= TRANSFER_LAG).orElse(false)
+                    && group.hasSteadyDisk(transfer.to())
+                    && attempts.begin(transfer.group(), runtime.status().servingTerm(), transfer.registration(), now)) {
+                runtime.handOver(transfer.to());
+                round.add(transfer.group());
+            }
+            if (round.isFull()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */
+    void applyRetention(MetadataImage image, Predicate<GroupId> whose) {
+        Retentions retentions = new Retentions(image);
+
+        for (PartitionRuntime runtime : partitions.all()) {
+            if (!whose.test(runtime.id())) {
+                continue;
+            }
+            Topic topic = image.topic(runtime.id().topicUid()).orElse(null);
+            RaftGroup group = runtime.group();
+            if (topic != null && group != null) {
+                runtime.applyRetention(
+                        retentions.of(topic),
+                        Subscribers.of(image, runtime.id().topicUid()),
+                        () -> Audience.firstVersions(image.groups().values(), topic.name()));
+            }
+        }
+    }
+}

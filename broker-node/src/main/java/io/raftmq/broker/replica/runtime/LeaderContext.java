@@ -1,0 +1,434 @@
+package io.raftmq.broker.replica.runtime;
+
+import com.google.protobuf.MessageLite;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Payload;
+import io.raftmq.broker.filter.Filter;
+import io.raftmq.broker.metrics.FilterCounters;
+import io.raftmq.broker.metrics.PartitionCounters;
+import io.raftmq.broker.metrics.TimerCounters;
+import io.raftmq.broker.metrics.TransactionCounters;
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.FiredTimers;
+import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.result.Portion;
+import io.raftmq.broker.partition.result.Trimmed;
+import io.raftmq.broker.replica.read.LostBatches;
+import io.raftmq.broker.replica.read.Parcel;
+import io.raftmq.broker.replica.read.Sifted;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.store.RaftGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a request works with while this replica leads, for one term. Owned by the partition's loop, and only good for the
+ * task it was given to.
+ */
+public final class LeaderContext {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderContext.class);
+    private static final int RETRY_AT_ONCE_MS = 10;
+    private static final int RETRY_DELETED_MS = 50;
+    /** By then all members and groups that are in use have committed again, though the cluster may have been off for weeks. */
+    private static final long HEARD_OF_ALL_NANOS = TimeUnit.HOURS.toNanos(2);
+
+    private record Place(long raftIndex, int position) {}
+
+    private final RaftGroup group;
+    private final PartitionMachine machine;
+    private final ProposalPump pump;
+    private final GroupClock clock;
+    private final ParkedPolls polls;
+    private final RuntimeServices services;
+    private final NotLeaderAnswers notLeader;
+    private final GroupScreens screens = new GroupScreens();
+    private final FilteredCounts filtered = new FilteredCounts();
+    private final CarryForward carryForward;
+    private final Inflow inflow;
+    private final Consumer<Consumer<LeaderContext>> whileLeading;
+    private final long leadsSinceNanos;
+    private final PartitionCounters counted;
+
+    LeaderContext(
+            RaftGroup group,
+            PartitionMachine machine,
+            ProposalPump pump,
+            GroupClock clock,
+            ParkedPolls polls,
+            RuntimeServices services,
+            NotLeaderAnswers notLeader,
+            Consumer<Consumer<LeaderContext>> whileLeading) {
+        this.group = group;
+        this.machine = machine;
+        this.pump = pump;
+        this.clock = clock;
+        this.polls = polls;
+        this.services = services;
+        this.notLeader = notLeader;
+        this.whileLeading = whileLeading;
+        this.leadsSinceNanos = services.monotonicNanos().getAsLong();
+        this.counted = services.counters().partition(group.id());
+        this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
+        this.carryForward =
+                new CarryForward(services.reader(), services.counters().timers(), whileLeading);
+    }
+
+    /** The partition's applied state. */
+    public PartitionMachine machine() {
+        return machine;
+    }
+
+    /** The partition's traffic counters; usable on any thread. */
+    public PartitionCounters counted() {
+        return counted;
+    }
+
+    /** Decides. */
+    public PartitionLeader leader() {
+        return pump.leader();
+    }
+
+    /** Group time, ms. */
+    public long nowMs() {
+        return clock.nowMs();
+    }
+
+    /** The clocks that classic groups are decided by. */
+    public ClassicDecider.Now classicNow() {
+        return new ClassicDecider.Now(
+                nowMs(), TimeUnit.NANOSECONDS.toMillis(services.monotonicNanos().getAsLong() - leadsSinceNanos));
+    }
+
+    /** Messages that come to the partition a second, as of late. */
+    public double arrivingPerSecond() {
+        return inflow.perSecond(services.monotonicNanos().getAsLong(), machine.endOffset());
+    }
+
+    RaftGroup group() {
+        return group;
+    }
+
+    /** Fires what is due, as much at once as may be. */
+    void fireTimers() {
+        TimerCounters counters = services.counters().timers();
+        for (FiredTimers chunk = leader().fireTimers(nowMs()); chunk != null; chunk = leader().fireTimers(nowMs())) {
+            FiredTimers fired = chunk;
+            if (fired.full()) {
+                counters.burst();
+            }
+            fired.entry().whenSettled(outcome -> {
+                if (outcome == Outcome.APPLIED) {
+                    counters.fired(fired.messages(), nowMs() - fired.earliestDueMs());
+                    counted.add(PartitionCounters.Event.TIMER_FIRED, fired.messages());
+                }
+            });
+        }
+    }
+
+    /** Nanoseconds until the next timer is due; Long.MAX_VALUE if none is, or not before something is applied. */
+    long nanosToNextTimer() {
+        return nanosUntil(leader().nextTimerMs());
+    }
+
+    /** See {@link GroupClock#nanosUntil}. */
+    long nanosUntil(long groupMs) {
+        return clock.nanosUntil(groupMs);
+    }
+
+    /** Lets group time follow the voters' clocks. */
+    void approach(long votersMs) {
+        clock.approach(votersMs);
+    }
+
+    /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
+    void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        trim(retention, subscribes, subscribers);
+        leader().decideForgetProducers(nowMs());
+        leader().decideForgetClaims(nowMs());
+        if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
+            leader().decideForgetMembers(nowMs());
+            leader().decideForgetGroups(nowMs());
+        }
+        carryForward.begin(this, false);
+        leader().decideForgetDecisions(nowMs());
+    }
+
+    /** Goes on at once after a trim that stopped short: at one step per check, many waiting retries would delay retention by hours. */
+    private void trim(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        if (leader().decideTrim(retention, subscribers, nowMs()) instanceof Decision.Await<Trimmed> trim) {
+            trim.entry().whenSettled(outcome -> {
+                if (outcome == Outcome.APPLIED) {
+                    Map<String, Long> lost = new HashMap<>(trim.answer().skipped());
+                    lost.keySet().removeIf(subscribes.negate());
+                    services.counters().skipped().add(lost);
+                    if (trim.answer().stoppedShort()) {
+                        whileLeading.accept(context -> context.trim(retention, subscribes, subscribers));
+                    }
+                }
+            });
+        }
+    }
+
+    /** Rewrites the waiting messages that keep trimmed entries in the log, even if that gains little. */
+    void carryForwardUrgently() {
+        carryForward.begin(this, true);
+    }
+
+    ProposalPump pump() {
+        return pump;
+    }
+
+    /**
+     * Forgets the groups that the image says were deleted, and of {@code gone} those that have no subscription version by
+     * which the image could tell: queue-bound groups only commit offsets.
+     */
+    public void forgetDeletedGroups(MetadataImage image, Set<String> gone, Runnable refused) {
+        for (String name : machine.groups().names()) {
+            if (isGone(name, image, gone)) {
+                Decision<Boolean> decision = deleteGroup(name);
+                if (decision instanceof Decision.Await<Boolean> later && !later.answer()) {
+                    // Something of the group is still on its way: once that is there, it is forgotten too.
+                    later.entry().whenSettled(outcome -> forgetAgain(outcome, name, image, gone, refused));
+                } else if (decision instanceof Decision.Refused<Boolean>) {
+                    refused.run();
+                }
+            }
+        }
+    }
+
+    /**
+     * Forgets a group that the image says was deleted before one of its name begins here: that one would go on where the
+     * deleted one stood. Otherwise the leader's duty does it, which may come later.
+     *
+     * @return false if that cannot be done now; then the call is failed
+     */
+    public boolean isRidOfDeleted(Call call, String name, MetadataImage image) {
+        boolean rid = isRidOfDeleted(name, image);
+        if (!rid) {
+            call.fail(Failures.of(
+                    ErrorCode.BUSY,
+                    "deleted group " + name + " is still being removed from this partition; retry later",
+                    RETRY_DELETED_MS));
+        }
+        return rid;
+    }
+
+    public boolean isRidOfDeleted(String name, MetadataImage image) {
+        return leader().subscriptionVersion(name) < 0
+                || !isGone(name, image, Set.of())
+                || (deleteGroup(name) instanceof Decision.Await<Boolean> later && later.answer());
+    }
+
+    /** Leases nothing for a moment; {@code then} runs once all that was decided before is committed, or will not be. */
+    void prepareHandover(int restMs, Runnable then) {
+        leader().prepareHandover(restMs, nowMs(), then);
+    }
+
+    /** Rolls back transactions that nobody decided in time. */
+    void expireTransactions(TransactionCounters counters) {
+        if (leader().decideExpired(nowMs()) instanceof Decision.Await<Integer> await) {
+            await.entry().whenSettled(outcome -> {
+                int expired = outcome == Outcome.APPLIED ? await.answer() : 0;
+                counters.expired(expired);
+                counted.add(PartitionCounters.Event.TRANSACTION_EXPIRED, expired);
+            });
+        }
+    }
+
+    private void forgetAgain(Outcome outcome, String name, MetadataImage image, Set<String> gone, Runnable refused) {
+        if (outcome == Outcome.APPLIED && machine.groups().names().contains(name)) {
+            forgetDeletedGroups(image, gone, refused);
+        }
+    }
+
+    /** Progress in another group's dead letters is gone with either of the two. */
+    private boolean isGone(String name, MetadataImage image, Set<String> gone) {
+        String queue = DeadLetterNames.queueOf(name);
+        String group = DeadLetterNames.readerOf(name);
+        long version = leader().subscriptionVersion(name);
+        return image.isOfDeletedGroup(group, version)
+                || (version == 0 && gone.contains(group))
+                || (queue != null && (!machine.groups().names().contains(queue) || isGone(queue, image, gone)));
+    }
+
+    /**
+     * Answers the call as decided, at once or when what the answer promises is committed.
+     *
+     * @param answer must not look at the partition's state
+     */
+    public <A> void settle(Call call, Decision<A> decision, Function<A, MessageLite> answer) {
+        if (decision instanceof Decision.Done<A> done) {
+            call.answer(answer.apply(done.answer()));
+        } else if (decision instanceof Decision.Await<A> await) {
+            await.entry().answerWhenSettled(outcome -> {
+                if (outcome == Outcome.APPLIED) {
+                    call.answer(answer.apply(await.answer()));
+                } else {
+                    failUnsettled(call, outcome);
+                }
+            });
+        } else if (decision instanceof Decision.Refused<A> refused) {
+            refuse(call, refused);
+        }
+    }
+
+    /** Fails the call as refused. */
+    public void refuse(Call call, Decision.Refused<?> refused) {
+        if (refused.code() == ErrorCode.NOT_LEADER) {
+            call.fail(notLeader.failure(refused.message(), false));
+        } else {
+            call.fail(Failures.of(refused.code(), refused.message(), refused.retryAfterMs()));
+        }
+    }
+
+    /** Fails a call whose entry did not settle as applied. */
+    public void failUnsettled(Call call, Outcome outcome) {
+        if (outcome == Outcome.UNKNOWN) {
+            call.fail(notLeader.failure("leadership ended before the request was known to be committed", true));
+        } else {
+            call.fail(Failures.of(
+                    ErrorCode.BUSY,
+                    "the request had no effect because an earlier request was refused",
+                    RETRY_AT_ONCE_MS));
+        }
+    }
+
+    /**
+     * Answers the call with a header and the named batches behind it, from the log, a batch that is named more than once
+     * only where it is named first; continues on a reader's thread.
+     */
+    public void answerWithBatches(Call call, MessageLite header, List<QueueEntry> batches) {
+        services.reader().send(call, payload -> header, distinct(batches), group, () -> {});
+    }
+
+    /**
+     * Answers the call with a header and, for each portion, its batch or an excerpt of it, which is shorter; continues on a reader's thread.
+     *
+     * @param header for that payload; asked on any thread
+     * @param unsent runs, on any thread, when the payload certainly did not reach who asked
+     */
+    public void answerWithPortions(
+            Call call, Function<Payload, MessageLite> header, List<Portion> portions, Runnable unsent) {
+        long taken = portions.stream().mapToLong(Portion::count).sum();
+        List<Parcel> parcels = new ArrayList<>(portions.size());
+        for (Portion portion : portions) {
+            QueueEntry batch = machine.messages().located(portion.batch());
+            parcels.add(portion.isWorthAnExcerpt() ? Parcel.part(batch, portion.slots(), taken) : Parcel.whole(batch));
+        }
+        services.reader().send(call, header, parcels, group, unsent);
+    }
+
+    /** Whether the batch is known to have been in an entry that was given up. Responses leave it out. */
+    public boolean isLost(QueueEntry batch) {
+        return LostBatches.isKnown(machine.messages().located(batch), group);
+    }
+
+    /** Whether the message that took a dedupe key was in an entry that was given up. */
+    public boolean wasGivenUp(KeyedMessage message) {
+        QueueEntry batch = machine.stories().entryOf(message);
+        return batch != null && LostBatches.lookUp(machine.messages().located(batch), group);
+    }
+
+    /** Logs and counts that a consumer group goes past lost messages. */
+    public void skippedLost(String consumerGroup, long firstOffset, long count) {
+        LOG.warn(
+                "group {}: consumer group {} skips offsets {} to {}, which were lost with a corrupt entry",
+                group.id(),
+                consumerGroup,
+                firstOffset,
+                firstOffset + count - 1);
+        services.counters().skipped().add(Map.of(consumerGroup, count));
+    }
+
+    private List<Parcel> distinct(List<QueueEntry> batches) {
+        List<Parcel> distinct = new ArrayList<>(batches.size());
+        boolean shared = QueueEntry.mayShareBatches(batches);
+        Set<Place> seen = new HashSet<>();
+        for (QueueEntry batch : batches) {
+            if (!shared || seen.add(new Place(batch.raftIndex(), batch.position()))) {
+                distinct.add(Parcel.whole(machine.messages().located(batch)));
+            }
+        }
+        return distinct;
+    }
+
+    /**
+     * Applies a filter to a stretch of the queue, each batch where it lies now. {@code then} runs on a reader's thread, or
+     * at once when too many reads wait.
+     */
+    public void sift(List<QueueEntry> entries, Filter filter, Consumer<Sifted> then) {
+        List<QueueEntry> located = new ArrayList<>(entries.size());
+        entries.forEach(entry -> located.add(machine.messages().located(entry)));
+        services.reader().sift(located, group, filter, then);
+    }
+
+    /** What filters say of messages that shared groups have yet to be given. */
+    public GroupScreens screens() {
+        return screens;
+    }
+
+    /** What each group's filter has dropped here. */
+    public FilteredCounts filtered() {
+        return filtered;
+    }
+
+    private Decision<Boolean> deleteGroup(String name) {
+        filtered.forget(name);
+        return leader().decideDeleteGroup(name, nowMs());
+    }
+
+    /** What filters have done on this node. */
+    public FilterCounters filterCounters() {
+        return services.reader().filters();
+    }
+
+    /** Tries the polls that wait in this partition, since something they wait for has come other than by an entry. */
+    public void retryPolls() {
+        polls.tryAll(this, services.monotonicNanos().getAsLong());
+    }
+
+    /**
+     * Runs {@code then} on the loop, with this node's leadership proved to be later than now and everything committed
+     * before now applied; else fails the call.
+     */
+    void afterReadBarrier(Call call, Runnable then, Executor loop) {
+        group.readBarrier()
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                then.run();
+                            } else {
+                                call.fail(notLeader.failure("leadership could not be confirmed by a quorum", false));
+                            }
+                        },
+                        loop);
+    }
+
+    /** Tries the poll, and parks it if there is nothing yet; at the bound of parked polls it is answered at once. */
+    public void attemptOrPark(Poll poll) {
+        if (poll.attempt(this, false) == Poll.Attempt.WAITING && !polls.park(poll)) {
+            poll.attempt(this, true);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.raftmq.broker.replica.runtime;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.store.EventLoops;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Where partitions live: each on one of the node's event loops. What must wait for the disk waits beside them. */
+public final class PartitionLoops implements AutoCloseable {
+    private static final int BESIDE = 2;
+    private static final long STOP_SECONDS = 5;
+
+    private final EventLoops loops;
+    private final Map<EventExecutor, ProposalRounds> rounds = new ConcurrentHashMap<>();
+    /** Takes one task of each partition at most, which does nothing else meanwhile. */
+    private final ThreadPoolExecutor waiting = few("partition-waits");
+    /** Apart from these: a node whose disk is full must be able to hand its partitions over. */
+    private final ThreadPoolExecutor handovers = few("partition-handover");
+
+    /**
+     * Its threads are there from the beginning: a partition whose state could not be written or loaded for want of a thread would
+     * stand still for ever.
+     *
+     * @param loops shared with the node's sockets; they stay the caller's
+     */
+    public PartitionLoops(EventLoops loops) {
+        this.loops = loops;
+        waiting.allowCoreThreadTimeOut(false);
+        waiting.prestartAllCoreThreads();
+    }
+
+    private static ThreadPoolExecutor few(String name) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                BESIDE,
+                BESIDE,
+                STOP_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory(name, true));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    /** The loop for the next partition, taken in turn. */
+    EventExecutor next() {
+        return loops.next();
+    }
+
+    /** What the partitions of {@code loop} share. */
+    ProposalRounds roundsOf(EventExecutor loop) {
+        return rounds.computeIfAbsent(loop, ProposalRounds::new);
+    }
+
+    /** For what a loop must not do itself, since it may take long. */
+    Executor beside() {
+        return waiting;
+    }
+
+    /** For asking a successor, which waits for the group's lock. */
+    Executor handovers() {
+        return handovers;
+    }
+
+    /** Lets what waits run out, for a while; what was handed to the loops is done then. */
+    @Override
+    public void close() {
+        handovers.shutdown();
+        waiting.shutdown();
+        try {
+            waiting.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        waiting.shutdownNow();
+        loops.settle();
+    }
+}

@@ -1,0 +1,314 @@
+package io.raftmq.broker.replica.runtime;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.store.CommittedEntry;
+import io.raftmq.store.Corruption;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
+import io.raftmq.store.SpareEntries;
+import io.raftmq.store.StateBatch;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One partition's replica on the loop that owns its state: replays what is committed, and decides and proposes while it
+ * leads. One that cannot read its own entries or state stops. All of it runs as tasks of its mailbox; only the
+ * mailbox itself and {@link #whileLeading} are for any thread.
+ */
+final class PartitionReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
+
+    private final GroupId id;
+    private final RuntimeServices services;
+    private final PartitionEvents events;
+    private final PartitionStatus status;
+    private final NotLeaderAnswers notLeader;
+    private final EventExecutor loop;
+    private final Mailbox mailbox;
+    private final Alarm alarm;
+    private final PartitionMachine machine;
+    private final ParkedPolls polls;
+    private @Nullable RaftGroup group;
+    private @Nullable LeaderContext leading;
+    /** The term to serve in once all that was proposed in it before has come back; 0 if none. */
+    private long resuming;
+
+    private @Nullable ProposalPump lastPump;
+    private boolean ended;
+
+    PartitionReplica(
+            GroupId id,
+            RuntimeServices services,
+            PartitionEvents events,
+            PartitionStatus status,
+            NotLeaderAnswers notLeader) {
+        this.id = id;
+        this.services = services;
+        this.events = events;
+        this.status = status;
+        this.notLeader = notLeader;
+        loop = services.loops().next();
+        mailbox = new Mailbox(loop, services.monotonicNanos(), this::afterRound);
+        alarm = new Alarm(loop, services.monotonicNanos(), () -> mailbox.submit(this::tryPolls));
+        machine = new PartitionMachine(services.partitionLimits(), services.groupSettings(), services.featureLevel());
+        polls = new ParkedPolls(services.limits().parkedPolls());
+    }
+
+    /** The thread that owns the state. */
+    EventExecutor loop() {
+        return loop;
+    }
+
+    /** What is put there runs on the loop, in order, once the mailbox was opened. */
+    Mailbox mailbox() {
+        return mailbox;
+    }
+
+    /** Work of the leader's own, put into the mailbox by any thread; nothing happens if this replica does not lead then. */
+    void whileLeading(Consumer<LeaderContext> work) {
+        mailbox.submit(() -> {
+            if (leading != null) {
+                work.accept(leading);
+            }
+        });
+    }
+
+    /** What requests work with; null if this replica does not lead. */
+    @Nullable
+    LeaderContext leading() {
+        return leading;
+    }
+
+    /** The first of all tasks: this is its group. */
+    void begin(RaftGroup started) {
+        group = started;
+        load(started);
+    }
+
+    void stateReplaced() {
+        if (group != null && !ended) {
+            load(group);
+        }
+    }
+
+    /** Reads much, perhaps; the partition does nothing until it is done, and the others on its loop go on. */
+    private void load(RaftGroup from) {
+        CompletableFuture<Void> loaded = CompletableFuture.runAsync(
+                () -> machine.load(from.state()), services.loops().beside());
+        mailbox.holdUntil(
+                loaded,
+                () -> guarded("load its state", () -> {
+                    loaded.join();
+                    status.applied(from.state().appliedIndex());
+                    status.waiting(machine.waiting());
+                }));
+    }
+
+    void apply(List<CommittedEntry> entries) {
+        guarded("apply committed entries", () -> {
+            if (group != null && !entries.isEmpty()) {
+                replay(entries, group);
+            }
+        });
+    }
+
+    private void replay(List<CommittedEntry> entries, RaftGroup from) {
+        CommittedEntry last = entries.get(entries.size() - 1);
+        if (last.index() <= from.state().appliedIndex()) {
+            return; // a snapshot that holds them overtook them
+        }
+        long logStart = machine.logStartOffset();
+        StateBatch batch = from.state().newBatch();
+        try {
+            for (CommittedEntry entry : entries) {
+                machine.replay(entry.index(), entry.term(), entry.payload(), batch);
+                if (entry.proposal() instanceof ProposalPump.InFlight own) {
+                    own.cameBack();
+                }
+            }
+            machine.answerSettled();
+        } catch (RuntimeException e) {
+            batch.close();
+            throw e;
+        }
+        Runnable applied = () -> applied(last.index(), from, machine.logStartOffset() > logStart);
+        if (batch.commitAtOnce(last.index(), last.term())) {
+            applied.run();
+        } else {
+            commitBeside(batch, last, from, applied);
+        }
+    }
+
+    /** RocksDB has no room for now. Until it has, this partition does nothing, and the others on its loop go on. */
+    private void commitBeside(StateBatch batch, CommittedEntry last, RaftGroup from, Runnable applied) {
+        services.counters().stateStalls.increment();
+        from.holdBack(true);
+        CompletableFuture<Void> written = CompletableFuture.runAsync(
+                () -> batch.commit(last.index(), last.term()), services.loops().beside());
+        mailbox.holdUntil(
+                written,
+                () -> guarded("apply committed entries", () -> {
+                    from.holdBack(false);
+                    written.join();
+                    applied.run();
+                }));
+    }
+
+    private void applied(long index, RaftGroup by, boolean trimmed) {
+        status.applied(index);
+        status.waiting(machine.waiting());
+        machine.tellSettled();
+        resumeIfAllCameBack();
+        tryPolls();
+        if (trimmed) {
+            cutLog(by);
+        }
+    }
+
+    void lead(long term) {
+        guarded("become leader", () -> serveOrWait(term));
+    }
+
+    private void serveOrWait(long term) {
+        if (lastPump != null && lastPump.leader().term() == term && lastPump.hasInFlight()) {
+            // Nobody took over the leadership that was to be handed over, so the term goes on. To decide before it is
+            // known what became of what was proposed in it would be to decide on an old state.
+            resuming = term;
+        } else if (group != null) {
+            serve(term, group);
+        }
+    }
+
+    private void serve(long term, RaftGroup in) {
+        resuming = 0;
+        long votersTime = services.votersTimeMs().applyAsLong(in.membership().voters(), machine.groupTimeMs());
+        GroupClock clock = new GroupClock(Math.max(votersTime, machine.groupTimeMs()), services.monotonicNanos());
+        ProposalPump pump = new ProposalPump(
+                machine.startLeading(term),
+                in,
+                this::proposalFailed,
+                services.loops().roundsOf(loop),
+                mailbox::submit);
+        lastPump = pump;
+        leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);
+        notLeader.nobodyLeads();
+        status.serves(term);
+        events.changed(id);
+    }
+
+    private void resumeIfAllCameBack() {
+        if (resuming > 0 && lastPump != null && !lastPump.hasInFlight()) {
+            serveOrWait(resuming);
+        }
+    }
+
+    void stopLeading() {
+        resuming = 0;
+        if (leading == null) {
+            return;
+        }
+        leading = null;
+        status.servesNoMore();
+        machine.stopLeading();
+        machine.tellSettled();
+        polls.drain(poll -> poll.call().fail(notLeader.failure("leadership of partition " + id + " ended", false)));
+        events.changed(id);
+    }
+
+    /** Called on any thread. */
+    private void proposalFailed(ProposalPump.InFlight proposal, boolean certain) {
+        ProposalPump pump = proposal.pump();
+        mailbox.submit(() -> {
+            proposal.cameBack();
+            if (leading != null && leading.pump() == pump) {
+                pump.leader().failed(proposal.entry(), certain);
+                machine.tellSettled();
+            }
+            guarded("continue as leader", this::resumeIfAllCameBack);
+        });
+    }
+
+    /** Lets go of what retention does not keep: decided by the leader, carried out by every replica for itself. */
+    void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        if (ended || group == null) {
+            return;
+        }
+        if (leading != null) {
+            leading.approach(
+                    services.votersTimeMs().applyAsLong(group.membership().voters(), leading.nowMs()));
+            leading.applyRetention(retention, subscribes, subscribers);
+        }
+        cutLog(group);
+    }
+
+    Trimmable trimmable(Audience audience) {
+        return ended
+                ? Trimmable.NOTHING
+                : new Trimmable(
+                        audience.consumedEntries(machine),
+                        machine.spareEntries().end());
+    }
+
+    /** Lets go of the log that the state refers to no more. Cheap when there is none. */
+    private void cutLog(RaftGroup in) {
+        SpareEntries spare = machine.spareEntries();
+
+        if (spare.pinnedFirst() > in.firstIndex()) {
+            in.trim(spare.pinnedFirst());
+        }
+    }
+
+    /** Stops for good. */
+    void end() {
+        ended = true;
+        stopLeading();
+        alarm.cancel();
+    }
+
+    private void afterRound() {
+        if (leading == null) {
+            return;
+        }
+        leading.fireTimers();
+        leading.pump().pump();
+        long now = services.monotonicNanos().getAsLong();
+        alarm.in(Math.min(polls.nanosToNext(now, leading::nanosUntil), leading.nanosToNextTimer()));
+    }
+
+    private void tryPolls() {
+        if (leading != null) {
+            polls.tryAll(leading, services.monotonicNanos().getAsLong());
+        }
+    }
+
+    /** A replica that cannot read its own entries or state must not go on as if it had. */
+    private void guarded(String what, Runnable step) {
+        if (ended) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            LOG.error("group {}: cannot {}", id, what, e);
+            try {
+                end();
+            } finally {
+                String why = "cannot " + what + ": " + e.getMessage();
+                if (Corruption.caused(e)) {
+                    events.quarantined(id, why);
+                } else {
+                    events.failed(id, why);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftmq.broker.replica.runtime;
+
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.DiskFullPolicy;
+import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.model.TopicConfig;
+
+/** The retention of each topic in one metadata image. That of a group's retry and dead-letter topics depends on more than their settings. */
+public final class Retentions {
+    private final MetadataImage image;
+    /** 0 until it is needed. */
+    private long longestMs;
+
+    public Retentions(MetadataImage image) {
+        this.image = image;
+    }
+
+    public Retention of(Topic topic) {
+        TopicConfig own = topic.config();
+        String group = SystemTopic.groupOf(topic.name());
+        if (group != null && SystemTopic.DEAD.matches(topic.name())) {
+            return new Retention(
+                    deadLetterMs(own.retentionMs(), image.settingsOf(group).deadLetterRetentionMs()),
+                    own.retentionBytes(),
+                    0);
+        }
+        return group != null && image.group(group).isPresent()
+                ? new Retention(
+                        own.retentionMs(), own.retentionBytes(), 0, group, longer(own.retentionMs(), longestSourceMs()))
+                : new Retention(own.retentionMs(), own.retentionBytes(), 0);
+    }
+
+    /** Dead letters are never deleted for space, whoever has read them: those in other topics' partitions are not either. */
+    public static boolean mayDeleteEarly(Topic topic) {
+        return topic.config().mayDeleteConsumed()
+                && (!SystemTopic.DEAD.matches(topic.name())
+                        || topic.config().diskFullPolicy() == DiskFullPolicy.DISK_FULL_DELETE);
+    }
+
+    /** Whichever of the two was changed applies, and the longer one if both were. */
+    private static long deadLetterMs(long ofTopic, long ofGroup) {
+        if (ofTopic == TopicConfig.DEFAULT_RETENTION_MS) {
+            return ofGroup;
+        }
+        return ofGroup == GroupSettings.DEFAULT.deadLetterRetentionMs() ? ofTopic : longer(ofTopic, ofGroup);
+    }
+
+    /** A group's subscriptions change, so a retry may have come from any topic. */
+    private long longestSourceMs() {
+        if (longestMs == 0) {
+            longestMs = image.topics().values().stream()
+                    .mapToLong(topic -> topic.config().retentionMs())
+                    .reduce(1, Retentions::longer);
+        }
+        return longestMs;
+    }
+
+    private static long longer(long oneMs, long otherMs) {
+        return oneMs == TopicConfig.UNLIMITED || otherMs == TopicConfig.UNLIMITED
+                ? TopicConfig.UNLIMITED
+                : Math.max(oneMs, otherMs);
+    }
+}

@@ -1,0 +1,129 @@
+package io.raftmq.broker.request.routing;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.metrics.ApiCounters;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.net.RequestHandler;
+import io.raftmq.broker.net.RequestMemory;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.model.LeaderHeard;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Replica;
+import io.raftmq.store.GroupId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@link BrokerApi} over this node's request handlers and its links to other nodes. */
+public final class RoutedApi implements BrokerApi {
+    private static final int RETRY_WHEN_FULL_MS = 100;
+
+    private final int nodeId;
+    private final RequestHandler dispatcher;
+    private final Forwarder forwarder;
+    private final RequestMemory memory;
+    private final ApiCounters counters;
+    private final Supplier<MetadataImage> image;
+    private final Function<GroupId, @Nullable LeaderHeard> localView;
+    private final Consumer<BiConsumer<GroupId, String>> dueChecks;
+
+    /** @param localView the leader that this node's replica of a partition knows, if it has one */
+    public RoutedApi(
+            int nodeId,
+            RequestHandler dispatcher,
+            PeerLinks links,
+            Access access,
+            RequestMemory memory,
+            ApiCounters counters,
+            Supplier<MetadataImage> image,
+            Function<GroupId, @Nullable LeaderHeard> localView,
+            Consumer<BiConsumer<GroupId, String>> dueChecks) {
+        this.nodeId = nodeId;
+        this.dispatcher = dispatcher;
+        this.forwarder = new Forwarder(links, access);
+        this.memory = memory;
+        this.counters = counters;
+        this.image = image;
+        this.localView = localView;
+        this.dueChecks = dueChecks;
+    }
+
+    @Override
+    public <T> CompletableFuture<Response<T>> call(Caller caller, Request<T> request) {
+        ApiKey api = request.api();
+        if (api.isBetweenNodes() || api == ApiKey.HANDSHAKE || api == ApiKey.AUTHENTICATE) {
+            return CompletableFuture.failedFuture(
+                    new CallFailedException(ErrorCode.FORBIDDEN, api + " is not available to front ends"));
+        }
+        int size = LocalCall.sizeOf(request);
+        if (!memory.take(size)) {
+            memory.release(size);
+            return CompletableFuture.failedFuture(new CallFailedException(
+                    Failures.of(ErrorCode.BUSY, "the node's request memory is full; retry later", RETRY_WHEN_FULL_MS)));
+        }
+        long begun = System.nanoTime();
+        CompletableFuture<Response<T>> result =
+                new RoutedCall<>(this, caller, request, () -> memory.release(size)).start();
+        var unused = result.whenComplete((response, thrown) -> counters.finished(
+                api,
+                System.nanoTime() - begun,
+                thrown instanceof CallFailedException failed
+                        ? ErrorCode.of(failed.failure().getCode())
+                        : null));
+        return result;
+    }
+
+    @Override
+    public int leaderOf(long topicUid, int partition) {
+        if (topicUid < 1 || partition < 0) {
+            return Replica.UNKNOWN_NODE;
+        }
+        GroupId id = new GroupId(topicUid, partition);
+        MetadataImage now = image.get();
+        Partition known = now.partition(id).orElse(null);
+        if (known == null) {
+            return Replica.UNKNOWN_NODE;
+        }
+        LeaderHeard heard = localView.apply(id);
+        return heard == null || heard.term() < known.term()
+                ? known.leader()
+                : now.nodeAt(heard.leader()).map(Node::id).orElse(known.leader());
+    }
+
+    @Override
+    public void findDueChecks(BiConsumer<GroupId, String> due) {
+        dueChecks.accept(due);
+    }
+
+    @Override
+    public MetadataImage image() {
+        return image.get();
+    }
+
+    int nodeId() {
+        return nodeId;
+    }
+
+    /** Sends a request to a node once. Cancelling the result drops the request where that is still possible. */
+    <T> CompletableFuture<Response<T>> send(int node, Caller caller, Request<T> request, Target target) {
+        Node other = node == nodeId ? null : image.get().node(node).orElse(null);
+        if (other != null && other.client().port() > 0) {
+            return forwarder.forward(other.client(), caller, request, target);
+        }
+        LocalCall<T> call = new LocalCall<>(caller, request);
+        dispatcher.handle(call);
+        return call.result();
+    }
+}

@@ -1,0 +1,170 @@
+package io.raftmq.broker.request.routing;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.net.PeerFailureException;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.Failure;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Replica;
+import io.raftmq.store.GroupId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The attempts of one request to reach the node that can serve it. Owned by the caller's event loop. */
+final class RoutedCall<T> {
+    private static final int RETRY_MS = 20;
+    private static final int MAX_RETRY_MS = 200;
+    private static final int CHECK_MS = 100;
+    private static final int CHECK_LONG_POLL_MS = 500;
+
+    private final RoutedApi api;
+    private final Caller caller;
+    private final Request<T> request;
+    private final Target target;
+    private final Runnable release;
+    private final long deadline;
+    private final CompletableFuture<Response<T>> result = new CompletableFuture<>();
+    private int failures;
+    private long firstFailureNanos;
+
+    RoutedCall(RoutedApi api, Caller caller, Request<T> request, Runnable release) {
+        this.api = api;
+        this.caller = caller;
+        this.request = request;
+        this.target = Target.of(request);
+        this.release = release;
+        this.deadline =
+                System.nanoTime() + request.timeout().toNanos() + TimeUnit.MILLISECONDS.toNanos(target.waitMs());
+    }
+
+    CompletableFuture<Response<T>> start() {
+        attempt(nextNode(), false);
+        return result;
+    }
+
+    /** @param unknown whether an earlier attempt may have taken effect */
+    private void attempt(int node, boolean unknown) {
+        CompletableFuture<Response<T>> attempt = api.send(node, caller, request, target);
+        int leader = leader();
+        var unused = attempt.whenComplete((response, thrown) -> caller.later(0, () -> {
+            if (thrown == null) {
+                release.run();
+                result.complete(response);
+            } else {
+                failed(node, failureOf(thrown), unknown);
+            }
+        }));
+        watch(attempt, node, leader);
+    }
+
+    /** A frozen node neither responds nor closes its connections, so an attempt ends when another node takes over. */
+    private void watch(CompletableFuture<Response<T>> attempt, int node, int leaderAtStart) {
+        if (attempt.isDone()) {
+            return;
+        }
+        caller.later(target.waitMs() > 0 ? CHECK_LONG_POLL_MS : CHECK_MS, () -> {
+            if (attempt.isDone()) {
+                return;
+            }
+            int leader = leader();
+            if (System.nanoTime() - deadline > 0) {
+                giveUp(
+                        attempt,
+                        ErrorCode.TIMED_OUT,
+                        request.api() + " did not complete within "
+                                + request.timeout().toMillis() + " ms");
+            } else if (node != api.nodeId()
+                    && leader != node
+                    && leader != leaderAtStart
+                    && leader != Replica.UNKNOWN_NODE) {
+                giveUp(
+                        attempt,
+                        ErrorCode.NOT_LEADER,
+                        "node " + node + " had not responded when node " + leader + " became leader");
+            } else {
+                watch(attempt, node, leaderAtStart);
+            }
+        });
+    }
+
+    private static void giveUp(CompletableFuture<?> attempt, ErrorCode code, String why) {
+        attempt.completeExceptionally(new CallFailedException(Failures.notLeader(code, why, null, true)));
+    }
+
+    private void failed(int node, Failure failure, boolean unknownBefore) {
+        boolean unknown = unknownBefore || failure.getOutcomeUnknown();
+        int hinted = failure.hasLeader() && failure.getLeader().getNodeId() != node && target.isPartition()
+                ? failure.getLeader().getNodeId()
+                : Replica.UNKNOWN_NODE;
+        int delayMs =
+                hinted != Replica.UNKNOWN_NODE && failures == 0 ? 0 : Math.min(MAX_RETRY_MS, RETRY_MS * (failures + 1));
+        long now = System.nanoTime();
+        if (failures++ == 0) {
+            firstFailureNanos = now;
+        }
+        boolean timeLeft = deadline - now > TimeUnit.MILLISECONDS.toNanos(delayMs)
+                && now - firstFailureNanos < request.retryFor().toNanos();
+        if (timeLeft && caller.isOpen() && isTransient(failure) && (request.repeatable() || !unknown)) {
+            caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
+            return;
+        }
+        release.run();
+        result.completeExceptionally(new CallFailedException(
+                failure.toBuilder().setOutcomeUnknown(unknown).build()));
+    }
+
+    private boolean isTransient(Failure failure) {
+        return switch (ErrorCode.of(failure.getCode())) {
+            case NOT_LEADER, NOT_META_LEADER, NOT_READY, TIMED_OUT -> true;
+            // The node that was asked may not have heard of a new topic or partition yet.
+            case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> partition() != null;
+            default -> false;
+        };
+    }
+
+    private int leader() {
+        return target.isPartition() ? api.leaderOf(target.topicUid(), target.partition()) : api.nodeId();
+    }
+
+    /** The known leader; on every other retry one of the replicas, which learn of a new leader before the metadata does. */
+    private int nextNode() {
+        int leader = leader();
+        if (leader != Replica.UNKNOWN_NODE && failures % 2 == 0) {
+            return leader;
+        }
+        Partition partition = partition();
+        if (partition == null || partition.replicas().isEmpty() || partition.isOffline()) {
+            return api.nodeId();
+        }
+        List<Replica> replicas = partition.replicas();
+        return replicas.stream().anyMatch(replica -> replica.node() == api.nodeId())
+                ? api.nodeId()
+                : replicas.get(failures / 2 % replicas.size()).node();
+    }
+
+    private @Nullable Partition partition() {
+        return target.isPartition()
+                ? api.image()
+                        .partition(new GroupId(target.topicUid(), target.partition()))
+                        .orElse(null)
+                : null;
+    }
+
+    private static Failure failureOf(Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof CallFailedException failed) {
+            return failed.failure();
+        }
+        return cause instanceof PeerFailureException failed
+                ? failed.failure()
+                : Failures.notLeader(ErrorCode.INTERNAL, String.valueOf(cause), null, true);
+    }
+}

@@ -1,0 +1,52 @@
+package io.raftmq.broker.tool.dump;
+
+import io.raftmq.client.wire.MalformedException;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatch;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.OfflineLog;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a partition's batches from the log, and keeps the last entry and batch. */
+final class Batches {
+    private final OfflineLog log;
+    private final GroupId group;
+    private long index = -1;
+    private OfflineLog.@Nullable Entry entry;
+    private int position = -1;
+    private @Nullable RecordBatch batch;
+
+    Batches(OfflineLog log, GroupId group) {
+        this.log = log;
+        this.group = group;
+    }
+
+    /** Null if it is missing or corrupt. A batch has a checksum of its own, so it may be intact in a corrupt entry. */
+    @Nullable
+    RecordBatch read(long raftIndex, int at, int length) {
+        if (raftIndex != index) {
+            index = raftIndex;
+            entry = log.read(group, raftIndex);
+            position = -1;
+        }
+        if (at != position) {
+            position = at;
+            try {
+                batch = entry == null || length > entry.payload().limit() - at
+                        ? null
+                        : RecordBatch.read(entry.payload().slice(at, length));
+            } catch (MalformedException corrupt) {
+                batch = null;
+            }
+        }
+        return batch;
+    }
+
+    @Nullable
+    MessageRecord message(long raftIndex, int at, int length, int slot) {
+        RecordBatch found = read(raftIndex, at, length);
+        return found == null || slot >= found.messages().size()
+                ? null
+                : found.messages().get(slot);
+    }
+}

@@ -1,0 +1,217 @@
+package io.raftmq.broker.tool.migrate;
+
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.cli.support.Migration;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.meta.model.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Copies one queue, a batch per step. One thread at a time runs steps; any may read the figures. */
+final class QueueMirror {
+    private static final int MAX_BATCH_BYTES = 512 << 10;
+    private static final int MAX_BATCH_MESSAGES = 2_048;
+    private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Keeps an idle queue's checkpoint from expiring, and ahead of retention. */
+    private static final long REFRESH_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long IDLE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Source source;
+    private final Room room;
+    private final Layout.Link link;
+    private final boolean acceptLoss;
+    private final boolean acceptRewind;
+    private final int batchBytes;
+    private final Consumer<String> warn;
+
+    private volatile Position position;
+    private volatile long sourceEnd;
+    private Position saved = Position.NONE;
+    private long savedNanos = System.nanoTime();
+    private long checkDueNanos = System.nanoTime();
+    /** The last append failed, or may have. */
+    private boolean stale;
+
+    /** @param caughtUp whether the step reached the source's end */
+    record Step(int messages, int bytes, boolean caughtUp) {}
+
+    QueueMirror(Source source, Room room, Layout.Link link, Migration.MirrorOptions options, Consumer<String> warn) {
+        this.source = source;
+        this.link = link;
+        this.warn = warn;
+        this.room = room;
+        acceptRewind = options.acceptRewind();
+        acceptLoss = options.acceptLoss();
+        position = link.position();
+        long limit = Math.min(
+                MAX_BATCH_BYTES,
+                Objects.requireNonNullElse(link.partition().topic().settings().maxMessageBytes(), MAX_BATCH_BYTES));
+        batchBytes = (int) (options.bytesPerSecond() > 0 ? Math.min(limit, options.bytesPerSecond() / 4) : limit);
+    }
+
+    long lag() {
+        return Math.max(0, sourceEnd - position.next());
+    }
+
+    /** @throws MigrationException if the queue cannot continue; after any other exception the step can be repeated */
+    Step step() {
+        boolean refresh = System.nanoTime() - savedNanos > REFRESH_NANOS;
+        if (stale || refresh) {
+            position = link.partition().locate(position);
+            stale = false;
+        }
+        if (position.uncertain()) {
+            lose("retention removed messages from " + link.partition() + " since the last checkpoint, so some"
+                    + " from source offset " + position.next() + " on may be copied twice");
+            position = position.certain(System.currentTimeMillis());
+        }
+        Step step;
+        try {
+            step = copyBatch();
+        } catch (RewindException e) {
+            rewind(e);
+            step = new Step(0, 0, false);
+        }
+        if (refresh
+                || (!position.equals(saved)
+                        && (step.caughtUp() || System.nanoTime() - savedNanos > CHECKPOINT_NANOS))) {
+            link.partition().checkpoint(position);
+            saved = position;
+            savedNanos = System.nanoTime();
+        }
+        return step;
+    }
+
+    /** Nothing is held between steps, so memory does not grow with the number of queues. */
+    private Step copyBatch() {
+        SourceReader reader = new SourceReader(source, link.topic(), link.queue(), position.next());
+        List<MessageRecord> copies = new ArrayList<>();
+        int bytes = 0;
+        long next = position.next();
+        do {
+            SourceMessage message = reader.peek();
+            sourceEnd = reader.end();
+            MessageRecord copy;
+            try {
+                if (reader.offset() > next) {
+                    throw new MigrationException(
+                            "the source no longer has offsets " + next + " to " + (reader.offset() - 1));
+                } else if (message == null) {
+                    break;
+                }
+                copy = message.copy(link.queue());
+            } catch (MigrationException e) {
+                if (copies.isEmpty()) {
+                    checkContinuity();
+                    skip(String.valueOf(e.getMessage()), Math.max(next + 1, reader.offset()));
+                    return new Step(0, 0, false);
+                }
+                break; // the next step starts here
+            }
+            int size = RecordBatchBuilder.sizeOf(copy);
+            if (!copies.isEmpty() && bytes + size > batchBytes) {
+                break;
+            }
+            copies.add(copy);
+            bytes += size;
+            next++;
+            reader.remove();
+        } while (next < reader.end() && copies.size() < MAX_BATCH_MESSAGES);
+        // After the read, so that the batch cannot come from a source that changed since the check.
+        if (!copies.isEmpty() || System.nanoTime() - checkDueNanos >= 0) {
+            checkContinuity();
+        }
+        return copies.isEmpty() || append(copies, bytes)
+                ? new Step(copies.size(), bytes, next >= reader.end())
+                : new Step(0, 0, false);
+    }
+
+    private void checkContinuity() {
+        Continuity.check(source, link, position);
+        checkDueNanos = System.nanoTime() + IDLE_CHECK_NANOS;
+    }
+
+    private void rewind(RewindException evidence) {
+        if (isOvertaken()) {
+            return;
+        }
+        Position rewound = acceptRewind ? Continuity.rewind(source, link, position) : position;
+        if (rewound.next() >= position.next()) {
+            throw evidence;
+        }
+        warn.accept(link + " goes back from source offset " + position.next() + " to " + rewound.next()
+                + " because of --accept-rewind; all copies stay");
+        position = rewound;
+    }
+
+    private void skip(String why, long to) {
+        if (!isOvertaken()) {
+            lose(why);
+            position = position.at(link.queue(), to);
+        }
+    }
+
+    private void lose(String why) {
+        if (!acceptLoss) {
+            throw new MigrationException(why + ". To continue regardless, run the mirror once with --topic "
+                    + link.topic() + " --accept-loss --until-caught-up");
+        }
+        warn.accept(link + " continues because of --accept-loss: " + why);
+    }
+
+    /** False if the copies must be read again. */
+    private boolean append(List<MessageRecord> copies, int bytes) {
+        // A partition that has forgotten the producer accepts sequence 0 from anyone.
+        if (position.sequence() == 0 && isOvertaken()) {
+            return false;
+        }
+        room.take(link.partition(), bytes, copies.size());
+        stale = true;
+        try {
+            Position after = link.partition().append(position, copies, bytes);
+            if (after != null) {
+                position = after;
+                stale = false;
+            }
+            return after != null;
+        } catch (RaftMqException e) {
+            if (isOvertaken()) {
+                return false;
+            } else if (e.code() == FailureCode.UNKNOWN_PRODUCER) {
+                position = position.withNextEpoch();
+                return false;
+            } else if (e.code() == FailureCode.MESSAGE_TOO_LARGE) {
+                raiseSizeLimit(bytes);
+            }
+            throw e;
+        }
+    }
+
+    /** RocketMQ has acknowledged the message, so the topic must take it. The step is repeated until the leader knows the new limit. */
+    private void raiseSizeLimit(int bytes) {
+        if (link.partition()
+                .target()
+                .allowLargestMessages(link.partition().topic().name())) {
+            warn.accept(link + " has a message of " + bytes + " bytes, so the topic's limit was raised to "
+                    + TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
+        }
+    }
+
+    /** Updates the position. True if there are copies that this mirror did not know of: another's, or its own unacknowledged ones. */
+    private boolean isOvertaken() {
+        Position before = position;
+        position = link.partition().locate(before);
+        return position.next() != before.next() || !position.history().equals(before.history()) || position.uncertain();
+    }
+
+    @Override
+    public String toString() {
+        return link.toString();
+    }
+}

@@ -1,0 +1,209 @@
+package io.raftmq.broker.tool.migrate;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.netty.buffer.ByteBuf;
+import io.raftmq.broker.replica.runtime.MirrorGroups;
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.ClusterDescription;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.net.Blocking;
+import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.ClientTls;
+import io.raftmq.client.net.Connections;
+import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Reply;
+import io.raftmq.client.net.RequestException;
+import io.raftmq.client.routing.ClusterCalls;
+import io.raftmq.client.routing.LeaderCalls;
+import io.raftmq.client.routing.Routes;
+import io.raftmq.client.routing.TopicRoute;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ProduceRequest;
+import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.client.wire.proto.UnsubscribeRequest;
+import io.raftmq.client.wire.proto.UnsubscribeResponse;
+import io.raftmq.meta.model.Replica;
+import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.record.FeatureLevel;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/** Blocking native requests to the cluster that is migrated to. Thread-safe. */
+final class Target implements AutoCloseable {
+    private final Admin admin;
+    private final ClientOptions options;
+    private final String checkpointGroup;
+    private final ClientThreads threads;
+    private final Connections connections;
+    private final Routes routes;
+    private final LeaderCalls leaders;
+
+    Target(Admin admin, ClientOptions options) {
+        ClusterDescription cluster = admin.describeCluster();
+        if (cluster.featureLevel() < FeatureLevel.CLASSIC_GROUPS) {
+            throw new MigrationException("migration needs feature level " + FeatureLevel.CLASSIC_GROUPS
+                    + ", and the cluster has "
+                    + cluster.featureLevel() + "; upgrade all nodes, then run: raftmq cluster alter --feature-level "
+                    + FeatureLevel.CLASSIC_GROUPS);
+        }
+        this.admin = admin;
+        this.options = options;
+        checkpointGroup =
+                MirrorGroups.PREFIX + Integer.toHexString(cluster.clusterId().hashCode());
+        ClientTls tls = ClientTls.of(options);
+        threads = new ClientThreads("migrate", 1);
+        connections = new Connections(options, tls, threads);
+        routes = new Routes(connections, options);
+        connections.whenSilent(routes::silent);
+        leaders = new LeaderCalls(routes, connections, threads, options.requestTimeout());
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    /** The group whose committed offsets carry the checkpoints. Its name differs from cluster to cluster. */
+    String checkpointGroup() {
+        return checkpointGroup;
+    }
+
+    static boolean isOffline(TopicDescription topic, int partition) {
+        return partition < topic.partitions().size()
+                && topic.partitions().get(partition).replicas().equals(List.of(Replica.UNKNOWN_NODE));
+    }
+
+    /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
+    <T> Reply<T> call(TopicDescription topic, int partition, ApiKey api, MessageLite header, Parser<T> parser) {
+        if (isOffline(topic, partition)) {
+            throw new MigrationException("partition " + partition + " of topic " + topic.name()
+                    + " is offline: restore it from a backup, or delete the topic here");
+        }
+        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+                topic.name(),
+                new LeaderCalls.Tie(topic.uid(), FailureCode.UNKNOWN_TOPIC),
+                partition,
+                api,
+                uid -> header,
+                parser,
+                Duration.ZERO,
+                options.adminTimeout(),
+                () -> true)));
+    }
+
+    /** One attempt, at the leader that {@link #call} last found. Takes over the batch. */
+    ProduceResponse produce(TopicDescription topic, int partition, ByteBuf batch) {
+        TopicRoute route = routes.peek(topic.name());
+        Endpoint leader =
+                route == null || partition >= route.partitions().size() ? null : routes.leader(route, partition);
+        if (route == null || leader == null) {
+            batch.release();
+            throw RequestException.noLeader(topic.name() + "-" + partition + " has no leader")
+                    .toPublic();
+        }
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .build();
+        return Blocking.await(connections.send(
+                        route.leader(partition),
+                        leader,
+                        ApiKey.PRODUCE,
+                        request,
+                        batch,
+                        ProduceResponse.parser(),
+                        options.requestTimeout()))
+                .header();
+    }
+
+    void registerGroup(String group, Collection<String> topics) {
+        RegisterClassicGroupRequest.Builder request =
+                RegisterClassicGroupRequest.newBuilder().setGroup(group);
+        topics.forEach(topic ->
+                request.addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic)));
+        call(ApiKey.REGISTER_CLASSIC_GROUP, request.build(), RegisterClassicGroupResponse.parser());
+    }
+
+    /** Joins and leaves a shared group. Its first real consumer replaces the filters. */
+    void registerSharedGroup(String group, Collection<String> topics) {
+        Map<String, String> filters = new TreeMap<>(
+                admin.describeGroup(group).map(GroupDescription::subscriptions).orElse(Map.of()));
+        topics.forEach(topic -> filters.putIfAbsent(topic, "*"));
+        SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
+                .setGroup(group)
+                .setMember(checkpointGroup)
+                .setMode(GroupMode.SHARED);
+        filters.forEach((topic, filter) -> request.addSubscriptions(
+                Subscription.newBuilder().setTopic(topic).setFilter(filter)));
+        call(ApiKey.SUBSCRIBE, request.build(), SubscribeResponse.parser());
+        call(
+                ApiKey.UNSUBSCRIBE,
+                UnsubscribeRequest.newBuilder()
+                        .setGroup(group)
+                        .setMember(checkpointGroup)
+                        .build(),
+                UnsubscribeResponse.parser());
+    }
+
+    private <T> void call(ApiKey api, MessageLite header, Parser<T> parser) {
+        Blocking.await(
+                new ClusterCalls(routes, connections, threads).call(api, header, parser, options.adminTimeout()));
+    }
+
+    /** Creates the topic with one partition if it is missing. */
+    TargetPartition firstPartition(String topic, TopicSettings settings) {
+        try {
+            return new TargetPartition(
+                    this, admin.describeTopic(topic).orElseGet(() -> admin.createTopic(topic, 1, settings)), 0);
+        } catch (RaftMqException e) {
+            // Another command may have created it just now.
+            return new TargetPartition(this, admin.describeTopic(topic).orElseThrow(() -> e), 0);
+        }
+    }
+
+    /** Whether that changed the topic's limit. */
+    boolean allowLargestMessages(String name) {
+        TopicDescription topic = admin.describeTopic(name).orElse(null);
+        int limit = TopicConfig.LARGEST_MAX_MESSAGE_BYTES;
+        if (topic == null || Objects.equals(topic.settings().maxMessageBytes(), limit)) {
+            return false;
+        }
+        admin.alterTopic(
+                name, topic.partitions().size(), TopicSettings.defaults().withMaxMessageBytes(limit));
+        return true;
+    }
+
+    /** For what a node learns a moment after the metadata leader. */
+    void await(String what, BooleanSupplier done) {
+        long deadline = System.nanoTime() + options.adminTimeout().toNanos();
+        while (!done.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException("timed out waiting until " + what + "; try again");
+            }
+            RocketMqMigration.pause(50);
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+        threads.close();
+    }
+}

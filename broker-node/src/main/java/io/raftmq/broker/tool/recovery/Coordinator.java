@@ -1,0 +1,295 @@
+package io.raftmq.broker.tool.recovery;
+
+import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryNode;
+import io.raftmq.client.wire.proto.RecoveryOutcome;
+import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.client.wire.proto.RecoveryStatus;
+import io.raftmq.client.wire.proto.RecoverySurvey;
+import io.raftmq.meta.model.Endpoint;
+import io.raftmq.meta.record.FeatureLevel;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * Leads the survivors through a recovery, in two phases. All of them store the plan before any of them changes its store. So an
+ * interrupted recovery has either changed nothing and is planned again, or has begun somewhere and can be finished everywhere.
+ */
+public final class Coordinator {
+    /** How a coordinator reaches other nodes. */
+    public interface Network {
+        Survivor survivorAt(Endpoint client);
+
+        /** Whether anything accepts connections there. */
+        boolean answers(Endpoint address);
+    }
+
+    /** How far a plan has got. */
+    public enum Stage {
+        PLANNED,
+        INTERRUPTED,
+        DONE
+    }
+
+    public record Proposal(RecoveryPlan plan, Stage stage) {}
+
+    private final Network network;
+    private final SortedSet<Integer> lost;
+    private final SortedMap<Integer, Survivor> survivors = new TreeMap<>();
+    private final SortedMap<Integer, RecoveryStatus> statuses = new TreeMap<>();
+    private final Map<Integer, RecoveryException> failures = new HashMap<>();
+    private long repaired;
+
+    /**
+     * Surveys every node that is not named as lost.
+     *
+     * @param seeds the client addresses of nodes that the configuration names, by id
+     */
+    public Coordinator(Survivor local, Map<Integer, Endpoint> seeds, SortedSet<Integer> lost, Network network) {
+        this.network = network;
+        this.lost = lost;
+        RecoveryStatus own = local.status();
+        int self = own.getSurvey().getNodeId();
+        if (lost.contains(self)) {
+            throw new RecoveryException(
+                    "node " + self + " is named as lost, but this is its configuration: run the command on a survivor");
+        }
+        survivors.put(self, local);
+        statuses.put(self, own);
+        // Any survivor's metadata may be out of date, so every address that one of them knows is tried.
+        Deque<Map.Entry<Integer, Endpoint>> untried = new ArrayDeque<>(addresses(own));
+        untried.addAll(seeds.entrySet());
+        Set<Map.Entry<Integer, Endpoint>> tried = new HashSet<>();
+        while (!untried.isEmpty()) {
+            Map.Entry<Integer, Endpoint> node = untried.remove();
+            if (!lost.contains(node.getKey()) && !statuses.containsKey(node.getKey()) && tried.add(node)) {
+                survey(node.getKey(), node.getValue()).ifPresent(status -> untried.addAll(addresses(status)));
+            }
+        }
+    }
+
+    /** How many entries {@link #propose} has copied from one survivor to another. */
+    public long repairedEntries() {
+        return repaired;
+    }
+
+    /** What is to be done. It changes nothing, except that it copies entries to a survivor whose own are corrupt or missing. */
+    public Proposal propose() {
+        Optional<RecoveryPlan> interrupted = interrupted();
+        if (interrupted.isPresent()) {
+            interrupted.get().getSurvivorsList().forEach(survivor -> requireUnlessLost(survivor.getNodeId()));
+            return new Proposal(interrupted.get(), Stage.INTERRUPTED);
+        }
+        repairGaps();
+        completeBetterLogs();
+        SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
+        statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
+        RecoverySurvey metadata = Planner.newestMetadata(surveys);
+        SortedMap<Integer, RecoveryNode> nodes = new TreeMap<>();
+        metadata.getNodesList().forEach(node -> nodes.put(node.getId(), node));
+        Optional<RecoveryPlan> repeated = statuses.values().stream()
+                .filter(status -> status.hasLast() && namesSameNodes(status.getLast()))
+                .map(RecoveryStatus::getLast)
+                .filter(last -> last.getClusterId().equals(metadata.getClusterId()))
+                .findFirst();
+        if (repeated.isPresent()
+                && (lost.isEmpty()
+                        ? hasNotRunSince(repeated.get(), metadata)
+                        : Collections.disjoint(lost, nodes.keySet()))) {
+            repeated.get().getSurvivorsList().forEach(survivor -> requireUnlessLost(survivor.getNodeId()));
+            return new Proposal(repeated.get(), Stage.DONE);
+        }
+        for (int node : lost) {
+            checkGone(node, nodes);
+        }
+        nodes.keySet().forEach(this::requireUnlessLost);
+        RecoveryPlan plan = Planner.plan(surveys, lost);
+        boolean needed = plan.getGroupsList().stream().anyMatch(Coordinator::needsRecovery)
+                || statuses.values().stream().anyMatch(RecoveryStatus::hasPending);
+        if (!needed) {
+            throw new RecoveryException(
+                    "no recovery is needed: the metadata and every partition have a majority on the nodes "
+                            + surveys.keySet()
+                            + ". Start them, and replace the others as docs/operations/recovery.md describes");
+        }
+        return new Proposal(plan, Stage.PLANNED);
+    }
+
+    private static boolean needsRecovery(RecoveryGroup group) {
+        return switch (group.getOutcome()) {
+            case RECOVERY_COMPLETE -> group.hasLoss() || group.getCopiedAgainCount() > 0;
+            case RECOVERY_OFFLINE -> group.getGoesOffline();
+            default -> true;
+        };
+    }
+
+    private void repairGaps() {
+        survivors.forEach((node, target) -> survivors.forEach((other, donor) -> {
+            RecoverySurvey survey = surveyOf(node);
+            if (!other.equals(node)
+                    && survey.getClusterId().equals(surveyOf(other).getClusterId())) {
+                long copied = GapRepair.copy(donor, target, survey);
+                if (copied > 0) {
+                    repaired += copied;
+                    statuses.put(node, target.status());
+                }
+            }
+        }));
+    }
+
+    /** The longest log continues. A survivor that has applied what that one lost gets the rest of it, and continues instead. */
+    private void completeBetterLogs() {
+        Set<Integer> changed = new HashSet<>();
+        for (Copies copies : Copies.of(
+                        statuses.keySet().stream().map(this::surveyOf).toList())
+                .values()) {
+            copies.source()
+                    .ifPresent(source -> copies.betterButShorter(source)
+                            .filter(node -> surveyOf(node)
+                                    .getClusterId()
+                                    .equals(surveyOf(source).getClusterId()))
+                            .ifPresent(node -> {
+                                repaired += GapRepair.copyTail(
+                                        survivor(source),
+                                        copies.on(source),
+                                        survivor(node),
+                                        copies.on(node).getLastIndex());
+                                changed.add(node);
+                            }));
+        }
+        changed.forEach(node -> statuses.put(node, survivor(node).status()));
+    }
+
+    private Survivor survivor(int node) {
+        return Objects.requireNonNull(survivors.get(node));
+    }
+
+    private RecoverySurvey surveyOf(int node) {
+        return Objects.requireNonNull(statuses.get(node)).getSurvey();
+    }
+
+    static void requireRoom(int node, long needed, long room) {
+        if (needed > room) {
+            throw new RecoveryException("the recovery needs room for " + needed + " bytes on node " + node
+                    + ", whose log has room for " + Math.max(0, room)
+                    + ": free disk space there or raise log.max.bytes, and repeat the command");
+        }
+    }
+
+    /** @param allowEmpty whether partitions without a usable copy may start empty */
+    public void carryOut(Proposal proposal, boolean allowEmpty) {
+        RecoveryPlan plan = proposal.plan();
+        if (proposal.stage() == Stage.PLANNED) {
+            long empty = plan.getGroupsList().stream()
+                    .filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY)
+                    .count();
+            if (empty > 0 && !allowEmpty) {
+                throw new RecoveryException("no survivor has a usable copy of " + empty
+                        + " partitions: add --allow-empty to start them empty. Nothing was changed");
+            }
+            statuses.forEach((node, status) -> requireRoom(node, status.getNeededBytes(), status.getRoomBytes()));
+            survivors.values().forEach(survivor -> survivor.prepare(plan));
+        }
+        if (proposal.stage() != Stage.DONE) {
+            plan.getSurvivorsList().stream()
+                    .map(survivor -> survivors.get(survivor.getNodeId()))
+                    .filter(Objects::nonNull)
+                    .forEach(survivor -> survivor.apply(plan.getClusterId()));
+        }
+        if (!namesSameNodes(plan)) {
+            throw new RecoveryException("the interrupted recovery from the loss of nodes " + plan.getLostNodesList()
+                    + " is finished: repeat the command to see the plan for nodes " + lost);
+        }
+        survivors.values().forEach(Survivor::release);
+    }
+
+    /** The metadata group comes first in both. */
+    private static boolean hasNotRunSince(RecoveryPlan plan, RecoverySurvey metadata) {
+        return metadata.getCopies(0).getLastTerm() == plan.getGroups(0).getTerm();
+    }
+
+    private boolean namesSameNodes(RecoveryPlan plan) {
+        return plan.getLostNodesList().equals(List.copyOf(lost));
+    }
+
+    /** A plan that is pending on one survivor, and started or finished on any. */
+    private Optional<RecoveryPlan> interrupted() {
+        Set<String> begun = new HashSet<>();
+        for (RecoveryStatus status : statuses.values()) {
+            begun.add(status.getSurvey().getClusterId());
+            if (status.getStarted()) {
+                begun.add(status.getPending().getClusterId());
+            }
+        }
+        return statuses.values().stream()
+                .filter(RecoveryStatus::hasPending)
+                .map(RecoveryStatus::getPending)
+                .filter(plan -> begun.contains(plan.getClusterId()))
+                .findFirst();
+    }
+
+    private Optional<RecoveryStatus> survey(int node, Endpoint address) {
+        Survivor survivor = network.survivorAt(address);
+        try {
+            RecoveryStatus status = survivor.status();
+            if (status.getSurvey().getNodeId() != node) {
+                throw new RecoveryException(
+                        address + " is node " + status.getSurvey().getNodeId());
+            }
+            if (status.getSurvey().getSupportedLevel() != FeatureLevel.SUPPORTED) {
+                throw new RecoveryException("it runs another release; use the same one on all survivors");
+            }
+            survivors.put(node, survivor);
+            statuses.put(node, status);
+            return Optional.of(status);
+        } catch (RecoveryException e) {
+            failures.putIfAbsent(node, e);
+            return Optional.empty();
+        }
+    }
+
+    private void requireUnlessLost(int node) {
+        if (lost.contains(node) || statuses.containsKey(node)) {
+            return;
+        }
+        RecoveryException failure = failures.get(node);
+        if (failure != null && !failure.isUnreachable()) {
+            throw new RecoveryException("node " + node + " cannot take part: " + failure.getMessage());
+        }
+        throw RecoveryException.unreachable("node " + node + " does not answer"
+                + (failure == null ? "" : " (" + failure.getMessage() + ")")
+                + ": run raftmq recover --wait on it, or name it in --lost-nodes if its data is gone");
+    }
+
+    private void checkGone(int id, SortedMap<Integer, RecoveryNode> nodes) {
+        RecoveryNode node = nodes.get(id);
+        if (node == null) {
+            throw new RecoveryException(
+                    "node " + id + " is not in the metadata, which has the nodes " + nodes.keySet());
+        }
+        for (String address : List.of(node.getClient(), node.getRaft())) {
+            if (!address.isEmpty() && network.answers(Endpoint.parse(address))) {
+                throw new RecoveryException("node " + id + " is named as lost, but " + address
+                        + " answers. If it has its data," + " remove it from --lost-nodes; otherwise stop it");
+            }
+        }
+    }
+
+    private static List<Map.Entry<Integer, Endpoint>> addresses(RecoveryStatus status) {
+        return status.getSurvey().getNodesList().stream()
+                .filter(node -> !node.getClient().isEmpty())
+                .map(node -> Map.entry(node.getId(), Endpoint.parse(node.getClient())))
+                .toList();
+    }
+}

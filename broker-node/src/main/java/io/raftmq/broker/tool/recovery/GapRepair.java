@@ -1,0 +1,116 @@
+package io.raftmq.broker.tool.recovery;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.proto.RecoveryCopy;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryEntry;
+import io.raftmq.client.wire.proto.RecoveryGap;
+import io.raftmq.client.wire.proto.RecoverySurvey;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.raft.LogGap;
+import io.raftmq.store.raft.LogGaps;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Repairs the survivors' logs from each other, as running nodes would, so that a plan gives up only what none of them has. */
+final class GapRepair {
+    /** A position in this list is the code on the wire. */
+    private static final List<LogRecord.Kind> KINDS =
+            List.of(LogRecord.Kind.DATA, LogRecord.Kind.CONFIGURATION, LogRecord.Kind.NO_OP);
+
+    private GapRepair() {}
+
+    /** Copies what {@code donor} has for the gaps in the survey of {@code target}; returns the number of entries. */
+    static long copy(Survivor donor, Survivor target, RecoverySurvey survey) {
+        long copied = 0;
+        for (RecoveryCopy copy : survey.getCopiesList()) {
+            for (RecoveryGap gap : copy.getGapsList()) {
+                copied += copy(donor, target, gap);
+            }
+        }
+        return copied;
+    }
+
+    /** Appends the entries of the donor's log after {@code end}, up to the first that it cannot read; returns their number. */
+    static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long end) {
+        long limit = log.getGapsList().stream()
+                .filter(gap -> gap.getLastIndex() > end)
+                .mapToLong(gap -> gap.getFirstIndex() - 1)
+                .reduce(log.getLastIndex(), Math::min);
+        GroupId id = new GroupId(log.getTopicUid(), log.getPartition());
+        long copied = 0;
+        for (int i = 0; i < log.getTermsCount(); i++) {
+            long term = log.getTerms(i).getTerm();
+            long first = Math.max(end + 1, log.getTerms(i).getFirstIndex());
+            long last = i + 1 < log.getTermsCount()
+                    ? Math.min(limit, log.getTerms(i + 1).getFirstIndex() - 1)
+                    : limit;
+            if (first <= last) {
+                copied += copy(donor, target, describe(id, new LogGap(first, last, term, term, last)));
+            }
+        }
+        return copied;
+    }
+
+    private static long copy(Survivor donor, Survivor target, RecoveryGap gap) {
+        long copied = 0;
+        RecoveryEntries found = donor.read(gap);
+        while (found.getEntriesCount() > 0) {
+            target.fill(found);
+            copied += found.getEntriesCount();
+            found = donor.read(gap.toBuilder()
+                    .setFirstIndex(found.getFirstIndex() + found.getEntriesCount())
+                    .build());
+        }
+        return copied;
+    }
+
+    static RecoveryGap describe(GroupId id, LogGap gap) {
+        return RecoveryGap.newBuilder()
+                .setTopicUid(id.topicUid())
+                .setPartition(id.partition())
+                .setFirstIndex(gap.first())
+                .setLastIndex(gap.last())
+                .setMinTerm(gap.minTerm())
+                .setMaxTerm(gap.maxTerm())
+                .setAnchor(gap.anchor())
+                .build();
+    }
+
+    static RecoveryEntries read(LogGaps from, RecoveryGap gap) {
+        List<LogRecord> records = from.copiesFor(
+                new GroupId(gap.getTopicUid(), gap.getPartition()),
+                new LogGap(
+                        gap.getFirstIndex(), gap.getLastIndex(), gap.getMinTerm(), gap.getMaxTerm(), gap.getAnchor()));
+        RecoveryEntries.Builder entries =
+                RecoveryEntries.newBuilder().setTopicUid(gap.getTopicUid()).setPartition(gap.getPartition());
+        if (!records.isEmpty()) {
+            entries.setFirstIndex(records.get(0).index()).setTerm(records.get(0).term());
+        }
+        records.forEach(record -> entries.addEntriesBuilder()
+                .setKind(KINDS.indexOf(record.kind()))
+                .setPayload(ByteString.copyFrom(record.payload())));
+        return entries.build();
+    }
+
+    static void fill(LogGaps into, RecoveryEntries entries) {
+        GroupId id = new GroupId(entries.getTopicUid(), entries.getPartition());
+        List<LogRecord> records = new ArrayList<>();
+        for (RecoveryEntry entry : entries.getEntriesList()) {
+            long index = entries.getFirstIndex() + records.size();
+            if (index < 1 || entry.getKind() < 0 || entry.getKind() >= KINDS.size() || into.isReadable(id, index)) {
+                throw new RecoveryException(
+                        "entry " + index + " of " + id + " does not fill a gap: repeat the command");
+            }
+            records.add(new LogRecord(
+                    KINDS.get(entry.getKind()),
+                    index,
+                    entries.getTerm(),
+                    entry.getPayload().asReadOnlyByteBuffer()));
+        }
+        if (!records.isEmpty()) {
+            into.fill(id, records);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftmq.broker.tool.recovery;
+
+import com.google.protobuf.ByteString;
+import io.raftmq.broker.cluster.identity.DataDirectory;
+import io.raftmq.broker.cluster.identity.IdentityException;
+import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryGap;
+import io.raftmq.client.wire.proto.RecoveryGroup;
+import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.client.wire.proto.RecoveryStatus;
+import io.raftmq.client.wire.proto.RecoverySurvey;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.StoppedStore;
+import io.raftmq.store.raft.StoredReplica;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The survivor whose data directory this process has locked. Not thread-safe. */
+public final class LocalSurvivor implements Survivor {
+    /** Generous bounds for what a recovery writes: in any case, for each group, and for each entry that it gives up. */
+    private static final long BASE_BYTES = 1 << 20;
+
+    private static final long GROUP_BYTES = 4 << 10;
+    private static final long TOMBSTONE_BYTES = 512;
+
+    private final DataDirectory directory;
+    private final RecoveryFiles files;
+    private final StoppedStore store;
+    private final Runnable beforeWrite;
+
+    /** @param beforeWrite run before each change on disk; tests crash there */
+    public LocalSurvivor(DataDirectory directory, RecoveryFiles files, StoppedStore store, Runnable beforeWrite) {
+        this.directory = directory;
+        this.files = files;
+        this.store = store;
+        this.beforeWrite = beforeWrite;
+    }
+
+    @Override
+    public RecoveryStatus status() {
+        RecoveryStatus.Builder status = RecoveryStatus.newBuilder()
+                .setSurvey(Surveys.of(directory.identity(), store))
+                .setStarted(files.isStarted());
+        files.pending().ifPresent(status::setPending);
+        files.finished().forEach(status::setLast);
+        RecoverySurvey survey = status.getSurvey();
+        long needed = BASE_BYTES
+                + store.bytesToFinish()
+                + GROUP_BYTES * Math.max(survey.getCopiesCount(), survey.getPartitionsCount())
+                + TOMBSTONE_BYTES
+                        * survey.getCopiesList().stream()
+                                .mapToLong(copy -> copy.getLoss().getEntries())
+                                .sum();
+        return status.setRoomBytes(store.room()).setNeededBytes(needed).build();
+    }
+
+    @Override
+    public RecoveryEntries read(RecoveryGap gap) {
+        return GapRepair.read(store.gaps(), gap);
+    }
+
+    @Override
+    public void fill(RecoveryEntries entries) {
+        Coordinator.requireRoom(node(), BASE_BYTES + entries.getSerializedSize(), store.room());
+        GapRepair.fill(store.gaps(), entries);
+    }
+
+    /** The metadata as of the end of this node's log; empty if its copy is unusable. */
+    public Optional<MetadataImage> image() {
+        StoredReplica metadata = store.replica(GroupId.METADATA);
+        return metadata.unusable().isEmpty()
+                ? Optional.of(Surveys.image(store, metadata.lastIndex()))
+                : Optional.empty();
+    }
+
+    @Override
+    public void prepare(RecoveryPlan plan) {
+        ByteString surveyed = Surveys.hash(Surveys.of(directory.identity(), store));
+        if (files.isStarted()
+                || plan.getSurvivorsList().stream()
+                        .noneMatch(survivor -> survivor.getSurveyHash().equals(surveyed))) {
+            throw new RecoveryException("node " + node() + " has changed since the plan was made: repeat the command");
+        }
+        beforeWrite.run();
+        files.prepare(plan);
+    }
+
+    @Override
+    public void apply(String clusterId) {
+        RecoveryPlan plan = files.pending().orElse(null);
+        if (plan == null && directory.identity().clusterId().equals(clusterId)) {
+            return;
+        }
+        if (plan == null || !plan.getClusterId().equals(clusterId)) {
+            throw new RecoveryException("node " + node() + " has not prepared this plan: repeat the command");
+        }
+        beforeWrite.run();
+        files.start();
+        store.acceptDamage();
+        for (RecoveryGroup group : plan.getGroupsList()) {
+            apply(plan, group);
+        }
+        beforeWrite.run();
+        store.finish();
+        beforeWrite.run();
+        try {
+            directory.continueAs(clusterId);
+        } catch (IdentityException e) {
+            throw new RecoveryException(String.valueOf(e.getMessage()));
+        }
+        beforeWrite.run();
+        files.finish();
+    }
+
+    private void apply(RecoveryPlan plan, RecoveryGroup group) {
+        GroupId id = new GroupId(group.getTopicUid(), group.getPartition());
+        beforeWrite.run();
+        Set<PeerAddress> voters = plan.getSurvivorsList().stream()
+                .filter(survivor -> group.getVotersList().contains(survivor.getNodeId()))
+                .map(survivor -> PeerAddress.parse(survivor.getPeer()))
+                .collect(Collectors.toSet());
+        if (group.getCopiedAgainList().contains(node())) {
+            store.erase(id);
+        } else if (group.getUsableList().contains(node())) {
+            store.revive(id);
+            Losses.giveUp(store, id, voters);
+        }
+        if (group.getSetAsideList().contains(node())) {
+            store.setAside(id);
+        } else if (group.getSource() != 0) {
+            store.requireTerm(id, group.getTerm());
+        }
+        if (group.getSource() == node()) {
+            List<ByteBuffer> payloads = id.equals(GroupId.METADATA)
+                    ? MetadataEntries.of(
+                            plan,
+                            Surveys.image(store, group.getAfterIndex()),
+                            StoppedStore.firstPayloadIndex(group.getAfterIndex()))
+                    : List.of(PartitionJumps.entry());
+
+            beforeWrite.run();
+            store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);
+        }
+    }
+
+    private int node() {
+        return directory.identity().nodeId();
+    }
+}

@@ -1,0 +1,115 @@
+package io.raftmq.broker.tool.recovery;
+
+import com.google.protobuf.Parser;
+import io.raftmq.broker.net.PeerFailureException;
+import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.PingRequest;
+import io.raftmq.client.wire.proto.PingResponse;
+import io.raftmq.client.wire.proto.RecoverRequest;
+import io.raftmq.client.wire.proto.RecoverResponse;
+import io.raftmq.client.wire.proto.RecoverStep;
+import io.raftmq.client.wire.proto.RecoveryEntries;
+import io.raftmq.client.wire.proto.RecoveryGap;
+import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.client.wire.proto.RecoveryStatus;
+import io.raftmq.meta.model.Endpoint;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** A survivor that waits in another process, behind a {@link SurvivorHandler}. */
+public final class RemoteSurvivor implements Survivor {
+    /** A step reads or writes every replica of the node. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+
+    private final PeerLinks links;
+    private final Endpoint address;
+
+    public RemoteSurvivor(PeerLinks links, Endpoint address) {
+        this.links = links;
+        this.address = address;
+    }
+
+    @Override
+    public RecoveryStatus status() {
+        await(links.call(
+                address.host(),
+                address.port(),
+                ApiKey.PING,
+                PingRequest.getDefaultInstance(),
+                PingResponse.parser(),
+                PING_TIMEOUT));
+        return unpack(ask(step(RecoverStep.RECOVER_STATUS), new byte[0]), RecoveryStatus.parser());
+    }
+
+    @Override
+    public RecoveryEntries read(RecoveryGap gap) {
+        return unpack(ask(step(RecoverStep.RECOVER_READ), Gzip.pack(gap)), RecoveryEntries.parser());
+    }
+
+    @Override
+    public void fill(RecoveryEntries entries) {
+        ask(step(RecoverStep.RECOVER_FILL), Gzip.pack(entries));
+    }
+
+    private <T> T unpack(ByteBuffer payload, Parser<T> parser) {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(bytes);
+        return Gzip.unpack(bytes, parser, "the response from " + address);
+    }
+
+    @Override
+    public void prepare(RecoveryPlan plan) {
+        ask(step(RecoverStep.RECOVER_PREPARE), Gzip.pack(plan));
+    }
+
+    @Override
+    public void apply(String clusterId) {
+        ask(step(RecoverStep.RECOVER_APPLY).setClusterId(clusterId), new byte[0]);
+    }
+
+    @Override
+    public void release() {
+        try {
+            ask(step(RecoverStep.RECOVER_RELEASE), new byte[0]);
+        } catch (RecoveryException e) {
+            if (!e.isUnreachable()) { // it may exit before its response is sent
+                throw e;
+            }
+        }
+    }
+
+    private static RecoverRequest.Builder step(RecoverStep step) {
+        return RecoverRequest.newBuilder().setStep(step);
+    }
+
+    private ByteBuffer ask(RecoverRequest.Builder request, byte[] payload) {
+        return await(links.exchange(
+                        address.host(),
+                        address.port(),
+                        1,
+                        ApiKey.RECOVER,
+                        request.build(),
+                        ByteBuffer.wrap(payload),
+                        RecoverResponse.parser(),
+                        TIMEOUT))
+                .payload();
+    }
+
+    private <T> T await(CompletableFuture<T> response) {
+        try {
+            return response.join();
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof PeerFailureException failure)) {
+                throw e;
+            }
+            throw failure.isSilence()
+                    ? RecoveryException.unreachable(String.valueOf(failure.getMessage()))
+                    : new RecoveryException(address + ": " + failure.getMessage());
+        }
+    }
+}

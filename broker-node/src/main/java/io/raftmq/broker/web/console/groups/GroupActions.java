@@ -1,0 +1,214 @@
+package io.raftmq.broker.web.console.groups;
+
+import static io.raftmq.broker.web.console.view.Cell.count;
+import static io.raftmq.broker.web.console.view.Cell.label;
+import static io.raftmq.broker.web.console.view.Cell.text;
+
+import io.raftmq.broker.web.console.site.Action;
+import io.raftmq.broker.web.console.site.Inputs;
+import io.raftmq.broker.web.console.site.Outcome;
+import io.raftmq.broker.web.console.site.Site;
+import io.raftmq.broker.web.console.view.Block;
+import io.raftmq.broker.web.console.view.Button;
+import io.raftmq.broker.web.console.view.Cell;
+import io.raftmq.broker.web.console.view.Field;
+import io.raftmq.broker.web.console.view.Links;
+import io.raftmq.broker.web.console.view.Table;
+import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Params;
+import io.raftmq.broker.web.http.WebRequest;
+import io.raftmq.client.Admin;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.OffsetMove;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.wire.text.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Changing, resetting, copying and deleting consumer groups. */
+public final class GroupActions {
+    private static final Field GROUP = Field.subject("group", "col.group");
+    private static final Field TARGET =
+            Field.subject("target", "field.newGroup").as(Field.Input.LINE);
+
+    private static final Action ALTER = new Action(
+                    "group-alter", "action.settings", "action.alterGroupHelp", "group alter", (request, form) -> {
+                        request.admin()
+                                .alterGroup(
+                                        form.text("group"),
+                                        new GroupSettings(
+                                                form.optional("retry", RetryPolicies::parse)
+                                                        .orElse(null),
+                                                Inputs.integer(form, "max-attempts"),
+                                                Inputs.choice(
+                                                        form, "when-exhausted", GroupSettings.WhenExhausted.class),
+                                                Inputs.duration(form, "consume-timeout"),
+                                                Inputs.duration(form, "dead-letter-retention"),
+                                                Inputs.choice(form, "expired-to", GroupSettings.ExpiredTo.class)));
+                        return new Outcome(label("done.saved"), Links.group(form.text("group")));
+                    })
+            .with(
+                    GROUP,
+                    Field.line("retry", "group.retry", "1s*2..10m"),
+                    Field.line("max-attempts", "group.maxAttempts", "16"),
+                    Field.select("when-exhausted", "group.whenExhausted", "DEAD_LETTER", "BLOCK"),
+                    Field.line("consume-timeout", "group.consumeTimeout", "15m"),
+                    Field.line("dead-letter-retention", "group.deadLetterRetention", "3d"),
+                    Field.select("expired-to", "group.expiredTo", "NOWHERE", "DEAD_LETTER"));
+
+    static final Action RESET = new Action(
+                    "group-reset", "action.reset", "action.resetHelp", "group reset-offset", GroupActions::reset)
+            .with(
+                    GROUP,
+                    Field.subject("topic", "col.topic").withOption("--topic"),
+                    Field.line("to", "field.position", "").mandatory().suggesting(List.of("earliest", "latest", "-1h")),
+                    Field.line("partition", "col.partition", ""))
+            .previewing(GroupActions::preview)
+            .confirming("group")
+            .forGrantees();
+
+    static final Action CLONE = new Action(
+                    "group-clone", "action.clone", "action.cloneHelp", "group clone", (request, form) -> {
+                        request.admin().cloneGroup(form.text("group"), form.text("target"));
+                        return created(form);
+                    })
+            .with(GROUP, TARGET);
+
+    static final Action FORK = new Action(
+                    "group-fork", "action.fork", "action.forkHelp", "group fork", (request, form) -> {
+                        request.admin()
+                                .forkGroup(
+                                        form.text("group"),
+                                        form.text("target"),
+                                        Objects.requireNonNull(Inputs.instant(request, form, "at")));
+                        return created(form);
+                    })
+            .with(GROUP, TARGET, Field.line("at", "col.time", "-1h").mandatory());
+
+    static final Action DELETE = new Action(
+                    "group-delete",
+                    "action.deleteGroup",
+                    "action.deleteGroupHelp",
+                    "group delete",
+                    GroupActions::delete)
+            .with(GROUP)
+            .confirming("group");
+
+    private GroupActions() {}
+
+    public static void addTo(Site site) {
+        site.actions(ALTER, RESET, CLONE, FORK, DELETE);
+    }
+
+    static Button alterButton(String group, GroupSettings now) {
+        Function<@Nullable Duration, String> duration = value -> value == null ? "" : Durations.format(value);
+        return ALTER.button(
+                "group",
+                group,
+                "retry",
+                RetryPolicies.format(now.retry()),
+                "max-attempts",
+                Objects.toString(now.maxAttempts(), ""),
+                "when-exhausted",
+                Objects.toString(now.whenExhausted(), ""),
+                "consume-timeout",
+                duration.apply(now.consumeTimeout()),
+                "dead-letter-retention",
+                duration.apply(now.deadLetterRetention()),
+                "expired-to",
+                Objects.toString(now.expiredTo(), ""));
+    }
+
+    private static Outcome created(Params form) {
+        return new Outcome(label("done.created", form.text("target")), Links.group(form.text("target")));
+    }
+
+    /** A pull consumer's group has offsets, but no registration. */
+    private static Outcome delete(WebRequest request, Params form) {
+        Admin admin = request.admin();
+        String group = form.text("group");
+        Optional<GroupDescription> known = admin.describeGroup(group);
+        boolean hadOffsets = false;
+        try {
+            hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
+                            .orElse(true)
+                    && admin.deleteOffsets(group);
+        } catch (RaftMqException e) {
+            if (e.code() != FailureCode.UNKNOWN_API && e.code() != FailureCode.INVALID_ARGUMENT) {
+                throw e;
+            }
+        }
+        if (known.isPresent() || !hadOffsets) {
+            admin.deleteGroup(group);
+        }
+        return new Outcome(label("done.deleted", group), "/groups");
+    }
+
+    private static Outcome reset(WebRequest request, Params form) {
+        Admin admin = request.admin();
+        String group = form.text("group");
+        if (form.optional("partition").isEmpty()) {
+            admin.resetOffset(group, form.text("topic"), position(request, form));
+        } else if (isOffset(form)) {
+            admin.resetOffset(group, partition(form), form.number("to", 0, Long.MAX_VALUE));
+        } else {
+            admin.resetOffset(group, partition(form), position(request, form));
+        }
+        return new Outcome(label("done.reset"), Links.group(group));
+    }
+
+    private static Block preview(WebRequest request, Params form) {
+        Admin admin = request.admin();
+        String group = form.text("group");
+        List<OffsetMove> moves = form.optional("partition").isEmpty()
+                ? admin.previewReset(group, form.text("topic"), position(request, form))
+                : List.of(
+                        isOffset(form)
+                                ? admin.previewReset(group, partition(form), form.number("to", 0, Long.MAX_VALUE))
+                                : admin.previewReset(group, partition(form), position(request, form)));
+        Table table = new Table(
+                "preview",
+                "reset.preview",
+                "group.noProgress",
+                "col.partition",
+                "col.offset",
+                "reset.newOffset",
+                "col.lag",
+                "reset.newLag");
+        moves.forEach(move -> table.row(
+                text(move.partition().partition()),
+                move.before().offset() < 0 ? Cell.NONE : count(move.before().offset()),
+                count(move.offset()),
+                count(move.before().lag()),
+                count(move.lag())));
+        return table;
+    }
+
+    private static boolean isOffset(Params form) {
+        return form.text("to").matches("\\d+");
+    }
+
+    private static TopicPartition partition(Params form) {
+        return new TopicPartition(form.text("topic"), form.integer("partition", 0, 9_999));
+    }
+
+    private static StartFrom position(WebRequest request, Params form) {
+        if (form.text("to").matches("\\d{1,9}")) {
+            throw HttpError.badRequest("an offset needs a partition");
+        }
+        return switch (form.text("to").toLowerCase(Locale.ROOT)) {
+            case "earliest" -> StartFrom.earliest();
+            case "latest" -> StartFrom.latest();
+            default -> StartFrom.time(Objects.requireNonNull(Inputs.instant(request, form, "to")));
+        };
+    }
+}

@@ -1,0 +1,258 @@
+package io.raftmq.broker.web.console.groups;
+
+import static io.raftmq.broker.web.console.view.Cell.buttons;
+import static io.raftmq.broker.web.console.view.Cell.code;
+import static io.raftmq.broker.web.console.view.Cell.constant;
+import static io.raftmq.broker.web.console.view.Cell.count;
+import static io.raftmq.broker.web.console.view.Cell.label;
+import static io.raftmq.broker.web.console.view.Cell.rate;
+import static io.raftmq.broker.web.console.view.Cell.seconds;
+import static io.raftmq.broker.web.console.view.Cell.text;
+
+import io.raftmq.broker.monitor.stats.Backlog;
+import io.raftmq.broker.monitor.stats.ClusterStats;
+import io.raftmq.broker.monitor.stats.GroupProgress;
+import io.raftmq.broker.monitor.stats.GroupStats;
+import io.raftmq.broker.monitor.stats.History;
+import io.raftmq.broker.monitor.stats.SubscriptionStats;
+import io.raftmq.broker.web.console.site.Site;
+import io.raftmq.broker.web.console.view.Block;
+import io.raftmq.broker.web.console.view.Button;
+import io.raftmq.broker.web.console.view.Cell;
+import io.raftmq.broker.web.console.view.Links;
+import io.raftmq.broker.web.console.view.Page;
+import io.raftmq.broker.web.console.view.Permission;
+import io.raftmq.broker.web.console.view.RefusalNotices;
+import io.raftmq.broker.web.console.view.Section;
+import io.raftmq.broker.web.console.view.Table;
+import io.raftmq.broker.web.console.view.Tone;
+import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Need;
+import io.raftmq.broker.web.http.WebRequest;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicPartition;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The list of consumer groups, one group, and its progress in one topic. */
+public final class GroupPages {
+    private GroupPages() {}
+
+    public static void addTo(Site site) {
+        site.figures("/groups", (request, cluster) -> list(cluster));
+        site.figures("/groups/{group}", (request, cluster) -> detail(request, cluster, site.history()));
+        site.page("/groups/{group}/outstanding", Need.OBSERVE, request -> OutstandingPage.of(request, site.snapshot()));
+    }
+
+    private static Page list(ClusterStats cluster) {
+        Table table = new Table(
+                "groups",
+                "nav.groups",
+                "groups.empty",
+                "col.group",
+                "col.mode",
+                "nav.topics",
+                "col.lag",
+                "col.lagTime",
+                "col.inFlight",
+                "col.retrying",
+                "nav.deadLetters",
+                "col.out");
+        for (GroupStats group : cluster.groups()) {
+            Backlog backlog = group.backlog();
+            String topics = group.topics().stream()
+                    .limit(3)
+                    .map(SubscriptionStats::topic)
+                    .collect(Collectors.joining(", "));
+            table.row(
+                    text(group.name()).to(Links.group(group.name())),
+                    mode(group),
+                    text(topics + (group.topics().size() > 3 ? ", …" : "")),
+                    count(backlog.lag()),
+                    seconds(backlog.lagSeconds()),
+                    count(backlog.inFlight()),
+                    count(backlog.retrying()),
+                    deadLetters(group),
+                    rate(group.rates().messagesOut()));
+        }
+        Page page = new Page(Section.GROUPS, "groups.about");
+        return warnUnless(cluster.isComplete(), page).add(table);
+    }
+
+    private static Page detail(WebRequest request, ClusterStats cluster, History history) {
+        String name = request.path("group");
+        GroupStats group =
+                cluster.group(name).orElseThrow(() -> HttpError.notFound("there is no consumer group " + name));
+        Backlog backlog = group.backlog();
+        Page page = warnUnless(group.complete(), new Page(Section.GROUPS, text(name)));
+        Optional<GroupDescription> description = Optional.empty();
+        boolean described = false;
+        try {
+            description = request.admin().describeGroup(name);
+            described = true;
+        } catch (RaftMqException e) {
+            page.add(new Block.Notice(
+                    Tone.WARN, label("group.undescribed"), text(HttpError.of(e).message())));
+        }
+        description.ifPresent(found -> {
+            page.offer(
+                    GroupActions.alterButton(name, found.settings()),
+                    GroupActions.CLONE.button("group", name),
+                    GroupActions.FORK.button("group", name));
+            found.conflicts().stream()
+                    .limit(5)
+                    .forEach(
+                            conflict -> page.add(new Block.Notice(Tone.WARN, label("group.conflict"), text(conflict))));
+        });
+        cluster.refusals().stream()
+                .filter(row -> row.getGroup().equals(name))
+                .limit(5)
+                .map(RefusalNotices::of)
+                .forEach(page::add);
+        page.offer(GroupActions.DELETE.button("group", name));
+        Table topics = new Table(
+                "subscriptions",
+                "group.subscriptions",
+                "group.noSubscriptions",
+                "col.topic",
+                "group.filter",
+                "col.lag",
+                "col.lagTime",
+                "col.fifoWaiting",
+                "col.out",
+                "");
+        for (SubscriptionStats each : group.topics()) {
+            if (each.backlog().blockedMessageGroups() > 0) {
+                page.add(new Block.Notice(
+                        Tone.WARN,
+                        label(
+                                        "problem.blocked",
+                                        each.topic(),
+                                        count(each.backlog().blockedMessageGroups()))
+                                .to(Links.with(Links.group(name) + "/outstanding", "topic", each.topic())),
+                        label("problem.blockedAdvice")));
+            }
+            Button partitions = Button.link(
+                    "partitions",
+                    "col.partitions",
+                    Links.with(Links.group(name), "topic", each.topic()) + "#progress",
+                    Permission.OBSERVE);
+            Button reset = GroupActions.RESET.button("group", name, "topic", each.topic());
+            boolean isTopic = cluster.topic(each.topic()).isPresent();
+            Cell offered = group.topics().size() > 1 ? buttons(partitions, reset) : buttons(reset);
+            topics.row(
+                    text(each.topic()).to(isTopic ? Links.topic(each.topic()) : ""),
+                    code(description
+                            .map(found -> found.subscriptions().get(each.topic()))
+                            .orElse("")),
+                    count(each.backlog().lag()),
+                    seconds(each.backlog().lagSeconds()),
+                    count(each.backlog().fifoWaiting()),
+                    rate(each.rates().messagesOut()),
+                    isTopic ? offered : buttons());
+        }
+        page.add(Block.Facts.tiles()
+                        .and("col.lag", count(backlog.lag()))
+                        .and("col.lagTime", seconds(backlog.lagSeconds()))
+                        .and("col.ready", count(backlog.ready()))
+                        .and("col.inFlight", count(backlog.inFlight()))
+                        .and("col.retrying", count(backlog.retrying()))
+                        .and("nav.deadLetters", deadLetters(group)))
+                .add(Block.Charts.over(history.group(name), false))
+                .add(topics);
+        if (described) {
+            LedgerSection.addTo(page, request, cluster, group);
+        }
+        Optional<GroupDescription> known = description;
+        request.query()
+                .optional("topic")
+                .or(() -> group.topics().stream().map(SubscriptionStats::topic).findFirst())
+                .ifPresent(topic -> page.add(progress(
+                        cluster,
+                        name,
+                        topic,
+                        known.map(GroupDescription::owners).orElse(Map.of()))));
+        known.ifPresent(found -> page.add(members(found)).add(settings(group, found.settings())));
+        return page;
+    }
+
+    private static Table progress(
+            ClusterStats cluster, String group, String topic, Map<TopicPartition, String> owners) {
+        Table table = new Table(
+                "progress",
+                "group.progress",
+                "group.noProgress",
+                "col.partition",
+                "group.owner",
+                "col.offset",
+                "col.lag",
+                "col.lagTime",
+                "col.inFlight",
+                "col.retrying",
+                "col.out");
+        for (GroupProgress each : cluster.progress(group, topic)) {
+            table.row(
+                    text(topic + "/" + each.partition()),
+                    text(owners.get(new TopicPartition(topic, each.partition()))),
+                    each.offset() < 0 ? Cell.NONE : count(each.offset()),
+                    count(each.backlog().lag()),
+                    seconds(each.backlog().lagSeconds()),
+                    count(each.backlog().inFlight()),
+                    count(each.backlog().retrying()),
+                    rate(each.rates().messagesOut()));
+        }
+        return table;
+    }
+
+    private static Table members(GroupDescription group) {
+        Table table = new Table("members", "group.members", "group.noMembers", "col.id");
+        group.members().forEach(member -> table.row(text(member)));
+        return table;
+    }
+
+    private static Block settings(GroupStats group, GroupSettings settings) {
+        return Block.Facts.titled("settings", "col.settings")
+                .and("col.mode", mode(group))
+                .and("group.retry", code(RetryPolicies.format(settings.retry())))
+                .and("group.maxAttempts", text(settings.maxAttempts()))
+                .and(
+                        "group.whenExhausted",
+                        label(
+                                settings.whenExhausted() == GroupSettings.WhenExhausted.BLOCK
+                                        ? "group.retryForever"
+                                        : "nav.deadLetters"))
+                .and("group.consumeTimeout", duration(settings.consumeTimeout()))
+                .and("group.deadLetterRetention", duration(settings.deadLetterRetention()))
+                .and(
+                        "group.expiredTo",
+                        label(
+                                settings.expiredTo() == GroupSettings.ExpiredTo.DEAD_LETTER
+                                        ? "nav.deadLetters"
+                                        : "group.dropped"));
+    }
+
+    private static Cell duration(@Nullable Duration value) {
+        return value == null ? Cell.NONE : seconds(value.toMillis() / 1_000.0);
+    }
+
+    private static Cell mode(GroupStats group) {
+        return group.registration()
+                .map(found -> constant(found.mode()))
+                .orElse(label("group.pull"))
+                .asBadge(Tone.PLAIN);
+    }
+
+    private static Cell deadLetters(GroupStats group) {
+        long letters = group.backlog().deadLetters();
+        return count(letters).alarming().to(letters > 0 ? DeadLetterPages.link(group) : "");
+    }
+
+    private static Page warnUnless(boolean complete, Page page) {
+        return complete ? page : page.add(new Block.Notice(Tone.WARN, label("figures.incomplete"), Cell.NONE));
+    }
+}

@@ -1,0 +1,68 @@
+package io.raftmq.broker.web.console.messages;
+
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.monitor.stats.PartitionStats;
+import io.raftmq.broker.web.http.WebRequest;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.consumer.AnswerBatches;
+import io.raftmq.client.consumer.StoredBatches;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.FetchResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the newest messages of some partitions, as the request's user, and usually with one fetch for each. */
+final class Tail {
+    private static final int MESSAGES = 25;
+    private static final int PARTITION_BYTES = 256 * 1_024;
+
+    private Tail() {}
+
+    /** Newest first. */
+    static List<MessageView> of(WebRequest request, long topicUid, List<PartitionStats> partitions) throws Exception {
+        List<MessageView> newest = new ArrayList<>();
+        for (PartitionStats partition : partitions) {
+            long end = partition.report().getEndOffset();
+            long averageBytes = Math.max(1, partition.report().getBytes() / Math.max(1, partition.messages()));
+            long next = end - Math.min(partition.messages(), Math.min(MESSAGES, 1 + PARTITION_BYTES / averageBytes));
+            while (next < end) {
+                long from = next;
+                for (MessageView message : fetch(request, topicUid, partition, from)) {
+                    if (message.offset() >= from) {
+                        newest.add(message);
+                        next = message.offset() + 1;
+                    }
+                }
+                newest.sort(Comparator.comparing(MessageView::storeTime)
+                        .thenComparingLong(MessageView::offset)
+                        .reversed());
+                newest.subList(Math.min(MESSAGES, newest.size()), newest.size()).clear();
+                if (next == from) {
+                    break;
+                }
+            }
+        }
+        return newest;
+    }
+
+    private static List<MessageView> fetch(WebRequest request, long topicUid, PartitionStats partition, long offset)
+            throws Exception {
+        FetchRequest fetch = FetchRequest.newBuilder()
+                .setTopicUid(topicUid)
+                .setPartition(partition.partition())
+                .setOffset(offset)
+                .setMaxBytes(PARTITION_BYTES)
+                .build();
+        Response<FetchResponse> response = request.client()
+                .call(Request.of(ApiKey.FETCH, fetch, FetchResponse.parser()).asRepeatable())
+                .get(10, TimeUnit.SECONDS);
+        StoredBatches.Source source = new StoredBatches.Source(partition.topic(), topicUid, partition.partition());
+        return AnswerBatches.split(response.header().getBatchesList(), response.payload()).stream()
+                .flatMap(part -> StoredBatches.read(source, part).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,135 @@
+package io.raftmq.broker.web.console.site;
+
+import io.raftmq.broker.web.console.view.Block;
+import io.raftmq.broker.web.console.view.Button;
+import io.raftmq.broker.web.console.view.Field;
+import io.raftmq.broker.web.console.view.Links;
+import io.raftmq.broker.web.console.view.Permission;
+import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Params;
+import io.raftmq.broker.web.http.WebRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A change that the console offers. Its form and its command line both follow from its fields. Not changed once it is registered. */
+public final class Action {
+    private static final int MAX_LINES_CHARS = 256 * 1_024;
+
+    final String id;
+    final String key;
+    final String helpKey;
+    final List<Field> fields = new ArrayList<>();
+    final Effect effect;
+    private final String command;
+    Permission permission = Permission.ADMINISTER;
+    String confirmedField = "";
+    boolean dangerous;
+
+    @Nullable
+    Preview preview;
+
+    Function<Params, List<String>> moreArguments = form -> List.of();
+
+    /** Makes the change, through the request's client. */
+    @FunctionalInterface
+    public interface Effect {
+        Outcome apply(WebRequest request, Params form) throws Exception;
+    }
+
+    /** Shows what the change would do. */
+    @FunctionalInterface
+    public interface Preview {
+        Block show(WebRequest request, Params form);
+    }
+
+    /** @param command the command's words after {@code raftmq}, without the fields' arguments */
+    public Action(String id, String key, String helpKey, String command, Effect effect) {
+        this.id = id;
+        this.key = key;
+        this.helpKey = helpKey;
+        this.command = command;
+        this.effect = effect;
+    }
+
+    public Action with(Field... more) {
+        fields.addAll(List.of(more));
+        return this;
+    }
+
+    /** Offers it to users with grants, not only to administrators. The broker checks the grants. */
+    public Action forGrantees() {
+        permission = Permission.CHANGE;
+        return this;
+    }
+
+    public Action irreversible() {
+        dangerous = true;
+        return this;
+    }
+
+    /** The user must type the value of this field. */
+    public Action confirming(String field) {
+        confirmedField = field;
+        return irreversible();
+    }
+
+    public Action previewing(Preview shown) {
+        preview = shown;
+        return this;
+    }
+
+    /** For options that are not simply a field's value. */
+    public Action adding(Function<Params, List<String>> arguments) {
+        moreArguments = arguments;
+        return this;
+    }
+
+    /** @param values alternating names and values that fill the form */
+    public Button button(Object... values) {
+        return new Button(id, key, Links.with(Links.ACTIONS + id, values), permission, dangerous);
+    }
+
+    /** One line, or one for each value of a field that has several. A required field that is empty shows its name. */
+    String commandLine(Params form) {
+        Field repeated = fields.stream()
+                .filter(field -> form.all(field.name()).size() > 1)
+                .findFirst()
+                .orElse(null);
+        if (repeated == null) {
+            return line(form, Map.of());
+        }
+        StringJoiner lines = new StringJoiner("\n");
+        for (String value : form.all(repeated.name())) {
+            // Each line repeats all other fields, so a small form could otherwise fill the heap.
+            if (lines.add(line(form, Map.of(repeated.name(), value))).length() > MAX_LINES_CHARS) {
+                throw HttpError.badRequest("parameter '" + repeated.name() + "' has too many values; select fewer");
+            }
+        }
+        return lines.toString();
+    }
+
+    private String line(Params form, Map<String, String> chosen) {
+        ShellCommand line = new ShellCommand(command);
+        for (Field field : fields) {
+            String value = chosen.getOrDefault(field.name(), field.valueIn(form));
+            if (field.option().isEmpty() || (value.isEmpty() && !field.required())) {
+                continue;
+            }
+            String shown = value.isEmpty() ? field.name().toUpperCase(Locale.ROOT) : value;
+            if (field.option().equals(Field.POSITIONAL)) {
+                line.argument(shown);
+            } else if (field.input() != Field.Input.CHECKBOX) {
+                line.option(field.option(), shown);
+            } else if (form.flag(field.name())) {
+                line.flag(field.option());
+            }
+        }
+        moreArguments.apply(form).forEach(line::flag);
+        return line.toString();
+    }
+}

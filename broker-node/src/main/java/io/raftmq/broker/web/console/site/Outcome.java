@@ -1,0 +1,17 @@
+package io.raftmq.broker.web.console.site;
+
+import io.raftmq.broker.web.console.view.Block;
+import io.raftmq.broker.web.console.view.Cell;
+import java.util.List;
+
+/**
+ * What an action did.
+ *
+ * @param next the page that shows the result
+ * @param repeat the encoded form that the browser posts a second later to continue, or empty
+ */
+public record Outcome(Cell message, String next, List<Block> results, String repeat) {
+    public Outcome(Cell message, String next) {
+        this(message, next, List.of(), "");
+    }
+}

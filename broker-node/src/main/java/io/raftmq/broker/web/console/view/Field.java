@@ -1,0 +1,60 @@
+package io.raftmq.broker.web.console.view;
+
+import io.raftmq.broker.web.http.Params;
+import java.util.List;
+
+/**
+ * An input of a form.
+ *
+ * @param option its option on the command line, {@link #POSITIONAL}, or empty if it has none
+ * @param example shown while it is empty
+ */
+public record Field(
+        String name, String key, Input input, String option, String example, boolean required, List<String> choices) {
+    public static final String POSITIONAL = "@";
+
+    /** How a field is entered. A FIXED one comes from the link to the form, and may have several values. */
+    public enum Input {
+        FIXED,
+        LINE,
+        LINES,
+        PASSWORD,
+        CHECKBOX,
+        SELECT
+    }
+
+    /** An optional line, whose command-line option has the same name. */
+    public static Field line(String name, String key, String example) {
+        return new Field(name, key, Input.LINE, "--" + name, example, false, List.of());
+    }
+
+    /** What the action applies to, a positional argument. */
+    public static Field subject(String name, String key) {
+        return new Field(name, key, Input.FIXED, POSITIONAL, "", true, List.of());
+    }
+
+    public static Field select(String name, String key, String... choices) {
+        return new Field(name, key, Input.SELECT, "--" + name, "", false, List.of(choices));
+    }
+
+    public Field as(Input other) {
+        return new Field(name, key, other, option, example, required, choices);
+    }
+
+    public Field withOption(String other) {
+        return new Field(name, key, input, other, example, required, choices);
+    }
+
+    public Field mandatory() {
+        return new Field(name, key, input, option, example, true, choices);
+    }
+
+    /** A line's choices are suggestions. */
+    public Field suggesting(List<String> values) {
+        return new Field(name, key, input, option, example, required, values);
+    }
+
+    public String valueIn(Params values) {
+        return String.join(", ", values.all(name));
+    }
+}

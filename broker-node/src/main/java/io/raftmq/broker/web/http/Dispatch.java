@@ -1,0 +1,148 @@
+package io.raftmq.broker.web.http;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a complete request through routing, login and the gate to its handler, and turns every failure into a response. */
+final class Dispatch {
+    private final Router router;
+    private final Gate gate;
+    private final Access access;
+    private final @Nullable Logins logins;
+    private final Executor workers;
+    private final Executor monitoring;
+    private final int maxInFlight;
+    private final AtomicInteger inFlight = new AtomicInteger();
+
+    /** @param logins null with {@code access=off} */
+    Dispatch(
+            Router router,
+            Gate gate,
+            Access access,
+            @Nullable Logins logins,
+            Executor workers,
+            Executor monitoring,
+            int maxInFlight) {
+        this.router = router;
+        this.gate = gate;
+        this.access = access;
+        this.logins = logins;
+        this.workers = workers;
+        this.monitoring = monitoring;
+        this.maxInFlight = maxInFlight;
+    }
+
+    /** Called on the event loop. The future never fails. */
+    CompletableFuture<WebResponse> serve(Received request) {
+        Router.Match match;
+        try {
+            match = router.find(request.method(), request.path());
+        } catch (HttpError noRoute) {
+            return counted(
+                    request,
+                    () -> admit(request, Map.of(), Need.OPEN, any -> {
+                        throw noRoute;
+                    }));
+        }
+        Need need = match.entry().route().need();
+        Router.AsyncHandler handler = match.entry().handler();
+        if (!gate.isPublic(need)) {
+            return counted(request, () -> {
+                gate.checkTransport(request);
+                return admit(request, match.parameters(), need, handler);
+            });
+        }
+        WebRequest anonymous = new WebRequest(request, match.parameters(), null, gate);
+        Executor threads = need == Need.HEALTH ? Runnable::run : monitoring;
+        return attempt(() -> CompletableFuture.completedFuture(anonymous)
+                        .thenComposeAsync(
+                                same -> attempt(() -> handler.handle(same))
+                                        .thenApply(response ->
+                                                need == Need.HEALTH ? response : compressed(request, response)),
+                                threads))
+                .exceptionally(thrown -> plain(request, HttpError.of(thrown)));
+    }
+
+    /** Bounds the requests in flight, so that they cannot occupy every connection. */
+    private CompletableFuture<WebResponse> counted(Received request, Callable<CompletableFuture<WebResponse>> work) {
+        boolean full = inFlight.incrementAndGet() > maxInFlight;
+        CompletableFuture<WebResponse> result = full
+                ? CompletableFuture.failedFuture(HttpError.busy(
+                        maxInFlight + " HTTP requests are in flight; retry later, or raise http.max-connections"))
+                : attempt(work);
+        return result.exceptionally(thrown -> plain(request, HttpError.of(thrown)))
+                .whenComplete((response, never) -> inFlight.decrementAndGet());
+    }
+
+    private CompletableFuture<WebResponse> admit(
+            Received request, Map<String, String> parameters, Need need, Router.AsyncHandler handler) {
+        Executor threads = need == Need.MONITORING ? monitoring : workers;
+        Logins users = logins;
+        CompletableFuture<Optional<Principal>> identified = users == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : attempt(() -> users.identify(request));
+        return identified.thenComposeAsync(
+                user -> {
+                    WebRequest known = new WebRequest(request, parameters, user.orElse(null), gate);
+                    CompletableFuture<WebResponse> response = attempt(() -> {
+                        HttpError refusal = gate.refusal(request, user.orElse(null), need);
+                        if (refusal != null) {
+                            access.counters().forbidden();
+                            throw refusal;
+                        }
+                        return handler.handle(known);
+                    });
+                    Executor finishing = response.isDone() ? Runnable::run : this::onWorkerIfPossible;
+                    return response.handleAsync(
+                            (done, thrown) -> compressed(
+                                    request, thrown == null ? done : failed(known, need, HttpError.of(thrown))),
+                            finishing);
+                },
+                threads);
+    }
+
+    /** A response that exists is sent even if the workers' queue is full: the request has taken effect. */
+    private void onWorkerIfPossible(Runnable task) {
+        try {
+            workers.execute(task);
+        } catch (HttpError full) {
+            task.run();
+        }
+    }
+
+    private WebResponse failed(WebRequest request, Need need, HttpError error) {
+        Router.ErrorPages pages = router.errorPages();
+        return pages == null || need == Need.MONITORING || HttpError.isApi(request.path())
+                ? plain(request.received(), error)
+                : error.addHeaders(pages.render(request, error));
+    }
+
+    private static WebResponse plain(Received request, HttpError error) {
+        WebResponse response = error.toResponse(request.path());
+        // A browser would open its own password dialog, and logging out could not undo that login.
+        return error.status() == 401
+                        && request.header("Sec-Fetch-Site").isEmpty()
+                        && request.header("Referer").isEmpty()
+                ? response.withHeader("WWW-Authenticate", "Basic realm=\"RaftMQ\", charset=\"UTF-8\"")
+                : response;
+    }
+
+    private static WebResponse compressed(Received request, WebResponse response) {
+        return response.isCompressible() && request.acceptsGzip() ? response.gzipped() : response;
+    }
+
+    private static <T> CompletableFuture<T> attempt(Callable<CompletableFuture<T>> work) {
+        try {
+            return work.call();
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftmq.broker.web.http;
+
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.client.wire.scram.Verifier;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Finds a request's user by Basic credentials or the cookie, and serves login and logout. Thread-safe. */
+final class Logins {
+    private static final int DELAY_MS = 500;
+    private static final int MAX_REMEMBERED = 1_024;
+    private static final int MAX_CREDENTIAL_CHARS = 1_024;
+
+    private final Access access;
+    private final SessionCookies cookies;
+    private final Executor hashing;
+    private final ScheduledExecutorService timer;
+
+    /** Correct passwords by fingerprint. Bound to the address, so that a guess from elsewhere always pays for the hash. */
+    private final Map<String, Principal> remembered = new ConcurrentHashMap<>();
+
+    Logins(Access access, ClusterKey key, Executor hashing, ScheduledExecutorService timer) {
+        this.access = access;
+        this.cookies = new SessionCookies(key.derive("http session"));
+        this.hashing = hashing;
+        this.timer = timer;
+    }
+
+    void addRoutes(Router router) {
+        router.addAsync("POST", "/login", Need.OPEN, request -> {
+            Params form = request.form();
+            WebResponse next = WebResponse.redirect(form.text("next", "/"));
+            return check(form.text("user"), form.text("password"), request.received())
+                    .thenApply(user -> withCookie(next, cookies.issue(user, System.currentTimeMillis()), request));
+        });
+        router.post("/logout", Need.OPEN, request -> withCookie(WebResponse.redirect("/"), "", request));
+    }
+
+    private static WebResponse withCookie(WebResponse response, String cookie, WebRequest request) {
+        boolean secure =
+                request.isSecure() || request.received().header("Origin").startsWith("https://");
+        return response.withHeader("Set-Cookie", SessionCookies.header(cookie, secure));
+    }
+
+    /** Empty without credentials or with an invalid cookie; fails for wrong Basic credentials. Does not block. */
+    CompletableFuture<Optional<Principal>> identify(Received request) {
+        String authorization = request.header("Authorization");
+        if (!authorization.regionMatches(true, 0, "Basic ", 0, 6)) {
+            return CompletableFuture.completedFuture(request.cookie(SessionCookies.NAME)
+                    .map(cookie -> cookies.verify(cookie, access.image(), System.currentTimeMillis())));
+        }
+        String[] parts;
+        try {
+            parts = new String(
+                            Base64.getDecoder()
+                                    .decode(authorization.substring(6).strip()),
+                            StandardCharsets.UTF_8)
+                    .split(":", 2);
+        } catch (IllegalArgumentException e) {
+            parts = new String[0];
+        }
+        if (parts.length != 2) {
+            throw HttpError.unauthenticated("the Authorization header is not Base64 of user:password");
+        }
+        return check(parts[0], parts[1], request).thenApply(Optional::of);
+    }
+
+    private CompletableFuture<Principal> check(String name, String password, Received request) {
+        if (name.equals(ClusterKey.USER)) {
+            throw HttpError.unauthenticated("the cluster key is not accepted over HTTP: log in as a user");
+        }
+        if (name.length() > MAX_CREDENTIAL_CHARS || password.length() > MAX_CREDENTIAL_CHARS) {
+            throw HttpError.unauthenticated(
+                    "a user name or password has at most " + MAX_CREDENTIAL_CHARS + " characters");
+        }
+        if (!access.canTell(name)) {
+            throw new HttpError(503, "NOT_READY", "the node is starting and has not loaded its users yet");
+        }
+        InetAddress from = request.address();
+        String fingerprint = cookies.fingerprint(from.getHostAddress() + " " + name.length() + " " + name + password);
+        Principal known = remembered.get(fingerprint);
+        if (known != null && known.in(access.image()) != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return delay(access.wrongPasswords().cameLatelyFrom(from) ? DELAY_MS : 0)
+                .thenComposeAsync(ready -> verify(name, password, from, true), hashing)
+                .thenApply(user -> {
+                    if (remembered.size() >= MAX_REMEMBERED) {
+                        remembered.clear();
+                    }
+                    remembered.put(fingerprint, user);
+                    access.counters().loggedIn();
+                    return user;
+                });
+    }
+
+    /** @param catchUp whether to try again if this node's users turn out to be behind the metadata leader's */
+    private CompletableFuture<Principal> verify(String name, String password, InetAddress from, boolean catchUp) {
+        Verifier verifier = access.verifier(name, access.image());
+        if (verifier.matches(password.toCharArray())) {
+            return CompletableFuture.completedFuture(new Principal(name, verifier));
+        }
+        access.wrongPasswords().cameFrom(from);
+        return delay(DELAY_MS)
+                .thenCompose(waited -> access.newest().exceptionally(noLeader -> access.image()))
+                .thenComposeAsync(
+                        image -> {
+                            if (catchUp && !access.verifier(name, image).equals(verifier)) {
+                                return verify(name, password, from, false);
+                            }
+                            access.counters().failed(name, from);
+                            throw HttpError.unauthenticated("wrong user or password");
+                        },
+                        hashing);
+    }
+
+    private CompletableFuture<Boolean> delay(int ms) {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        var unused = timer.schedule(() -> over.complete(true), ms, TimeUnit.MILLISECONDS);
+        return over;
+    }
+}

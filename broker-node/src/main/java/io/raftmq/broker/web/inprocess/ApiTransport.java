@@ -1,0 +1,84 @@
+package io.raftmq.broker.web.inprocess;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.raftmq.broker.access.Observation;
+import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Reply;
+import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.Transport;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.MetadataRequest;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Passes one user's requests to {@link BrokerApi}. Thread-safe. */
+final class ApiTransport implements Transport {
+    /** Long enough to follow a leader hint. The client library does the retries that take longer. */
+    private static final Duration RETRY_FOR = Duration.ofMillis(500);
+
+    private final BrokerApi api;
+    private final Caller caller;
+    private final Endpoint self;
+    private final boolean figuresOnly;
+
+    ApiTransport(BrokerApi api, Caller caller, Endpoint self, boolean figuresOnly) {
+        this.api = api;
+        this.caller = caller;
+        this.self = self;
+        this.figuresOnly = figuresOnly;
+    }
+
+    <T> CompletableFuture<Response<T>> call(Request<T> request) {
+        if (figuresOnly && !isObservation(request)) {
+            return CompletableFuture.failedFuture(new CallFailedException(
+                    ErrorCode.FORBIDDEN,
+                    request.api() + " is not allowed: without a login this port shows only figures (see http.admin)"));
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(same -> api.call(caller, same), task -> caller.later(0, task));
+    }
+
+    private static boolean isObservation(Request<?> request) {
+        Message header = request.header();
+        return Observation.includes(request.api(), () -> header)
+                && !(header instanceof MetadataRequest metadata && metadata.getAutoCreate());
+    }
+
+    @Override
+    public <T> CompletableFuture<Reply<T>> send(
+            ApiKey key, MessageLite header, ByteBuffer payload, Parser<T> parser, Duration timeout) {
+        // A producer resends its batches itself, in order.
+        Request<T> request = Request.of(key, (Message) header, parser)
+                .withPayload(payload)
+                .withTimeout(timeout)
+                .retryingFor(key == ApiKey.PRODUCE ? Duration.ZERO : RETRY_FOR);
+        CompletableFuture<Reply<T>> reply = new CompletableFuture<>();
+        var unused = call(request).whenComplete((response, thrown) -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            if (thrown == null) {
+                reply.complete(new Reply<>(response.header(), response.payload()));
+            } else if (!caller.isOpen() || cause instanceof RejectedExecutionException) {
+                reply.completeExceptionally(RequestException.local(
+                                FailureCode.CLOSED, "the client has disconnected, or the node is stopping")
+                        .perhapsDone());
+            } else if (cause instanceof CallFailedException failed) {
+                reply.completeExceptionally(RequestException.answered(failed.failure(), self));
+            } else {
+                reply.completeExceptionally(RequestException.of(thrown));
+            }
+        });
+        return reply;
+    }
+}

@@ -1,0 +1,188 @@
+package io.raftmq.broker.web.inprocess;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.Workers;
+import io.raftmq.client.ClientOptions;
+import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SendReceipt;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.net.Endpoint;
+import io.raftmq.client.net.Transport;
+import io.raftmq.client.runtime.EmbeddedClients;
+import io.raftmq.client.wire.ErrorCode;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens {@link UserClient}s. They all share one set of threads, which start with the first call. Thread-safe. */
+public final class InProcessClients implements AutoCloseable {
+    /** Quotas by client id apply to this name. */
+    public static final String CLIENT_ID = "http";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration IDLE = Duration.ofSeconds(30);
+    private static final int MAX_CLOSING = 1_024;
+
+    private static final ProducerOptions PRODUCER = ProducerOptions.builder()
+            .deliveryTimeout(TIMEOUT)
+            .failWhenFull(true)
+            .build();
+
+    /** Whom a request is made for. */
+    record Identity(@Nullable Principal user, InetAddress address, boolean figuresOnly) {}
+
+    private record ConsumerKey(Identity identity, SimpleConsumerOptions options) {}
+
+    private final GatewayServices node;
+    private final Workers workers = new Workers();
+    private final Endpoint self;
+
+    /** Closing a producer blocks. */
+    private final ThreadPoolExecutor closing = new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE.toSeconds(),
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("in-process-close", true),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final Pool<Identity, Producer> producers =
+            new Pool<>("producers", producer -> closing.execute(producer::close));
+    private final Pool<ConsumerKey, HttpConsumer> consumers = new Pool<>("consumers", HttpConsumer::close);
+    private @Nullable EmbeddedClients started;
+    private volatile boolean closed;
+
+    /** The host and port are this node's, and appear in error messages. */
+    public InProcessClients(GatewayServices node, String host, int port) {
+        this.node = node;
+        this.self = new Endpoint(host, port);
+    }
+
+    /**
+     * A client for one request. It is cheap, and need not be closed.
+     *
+     * @param user null for an anonymous client
+     * @param open whether the client is still connected
+     * @param figuresOnly refuses everything that the observe grant does not allow
+     */
+    public UserClient open(@Nullable Principal user, InetAddress address, BooleanSupplier open, boolean figuresOnly) {
+        return new UserClient(this, new Identity(user, address, figuresOnly), open);
+    }
+
+    private synchronized EmbeddedClients clients() {
+        if (closed) {
+            throw new CallFailedException(ErrorCode.NOT_READY, "the node is stopping");
+        }
+        if (started == null) {
+            started = new EmbeddedClients();
+            var unused = started.loop()
+                    .scheduleWithFixedDelay(
+                            () -> {
+                                producers.closeIdle(IDLE.multipliedBy(10), Integer.MAX_VALUE);
+                                closeIdleConsumers(IDLE);
+                            },
+                            IDLE.toSeconds(),
+                            IDLE.toSeconds() / 3,
+                            TimeUnit.SECONDS);
+        }
+        return started;
+    }
+
+    /** Returns how many have left their groups. */
+    int closeIdleConsumers(Duration idle) {
+        return consumers.closeIdle(idle, Integer.MAX_VALUE, HttpConsumer::isBusy);
+    }
+
+    GatewayServices node() {
+        return node;
+    }
+
+    EventLoop loop() {
+        return clients().loop();
+    }
+
+    ApiTransport transport(Identity identity, BooleanSupplier open) {
+        return transport(identity, loop(), open);
+    }
+
+    ApiTransport transport(Identity identity, EventLoop loop, BooleanSupplier open) {
+        LocalCaller caller =
+                new LocalCaller(loop, identity.address(), () -> !closed && open.getAsBoolean(), identity.user());
+        caller.nameClient(CLIENT_ID);
+        return new ApiTransport(node.api(), caller, self, identity.figuresOnly());
+    }
+
+    RaftMqClient client(Transport transport) {
+        return clients()
+                .open(
+                        ClientOptions.builder(self.toString())
+                                .clientId(CLIENT_ID)
+                                .adminTimeout(TIMEOUT)
+                                .build(),
+                        transport);
+    }
+
+    CompletableFuture<SendReceipt> send(Identity identity, Message message) {
+        checkClosing();
+        return producers.use(
+                identity,
+                () -> client(transport(identity, () -> true)).producer(PRODUCER),
+                producer -> producer.sendAsync(message));
+    }
+
+    CompletableFuture<List<MessageView>> receive(
+            Identity identity,
+            BooleanSupplier open,
+            SimpleConsumerOptions options,
+            int max,
+            int invisibleMs,
+            Duration wait) {
+        return consumers.use(
+                new ConsumerKey(identity, options),
+                () -> new HttpConsumer(this, identity, workers, options),
+                consumer -> consumer.receive(max, invisibleMs, wait, open));
+    }
+
+    void leaseChanged(String group, int leaseMs, Receipt... receipts) {
+        consumers.forEach(consumer -> consumer.leaseChanged(group, leaseMs, receipts));
+    }
+
+    /** Bounds the queue of {@link #closing}. */
+    private void checkClosing() {
+        if (closing.getQueue().size() > MAX_CLOSING) {
+            throw new CallFailedException(ErrorCode.BUSY, "too many HTTP producers are closing; retry later");
+        }
+    }
+
+    /** Does not wait for consumers to leave their groups; their membership expires. */
+    @Override
+    public void close() {
+        EmbeddedClients running;
+        synchronized (this) {
+            closed = true;
+            running = started;
+            started = null;
+        }
+        closing.shutdownNow();
+        workers.close();
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftmq.broker.web.inprocess;
+
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.client.wire.ErrorCode;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Keeps producers or consumers between requests, since each costs a metadata write. Bounded; closes idle ones. Thread-safe. */
+final class Pool<K, V> {
+    private static final int MAX_ENTRIES = 256;
+
+    private final class Entry {
+        final V value;
+        int users;
+        long usedNanos = System.nanoTime();
+
+        Entry(V value) {
+            this.value = value;
+        }
+    }
+
+    private final String what;
+    private final Consumer<V> closer;
+
+    /** Least recently used first. */
+    private final Map<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** @param closer must not block */
+    Pool(String what, Consumer<V> closer) {
+        this.what = what;
+        this.closer = closer;
+    }
+
+    /**
+     * Runs {@code work} with the key's value, which stays open until the returned future completes.
+     */
+    <T> CompletableFuture<T> use(K key, Supplier<V> create, Function<V, CompletableFuture<T>> work) {
+        Entry entry = acquire(key, create);
+        return CompletableFuture.completedFuture(entry.value)
+                .thenCompose(work)
+                .whenComplete((done, thrown) -> release(entry));
+    }
+
+    private synchronized Entry acquire(K key, Supplier<V> create) {
+        Entry entry = entries.get(key);
+        if (entry == null) {
+            if (entries.size() >= MAX_ENTRIES && closeIdle(Duration.ZERO, 1) == 0) {
+                throw new CallFailedException(
+                        ErrorCode.BUSY, MAX_ENTRIES + " HTTP " + what + " are in use on this node; retry later");
+            }
+            entry = new Entry(create.get());
+            entries.put(key, entry);
+        }
+        entry.users++;
+        return entry;
+    }
+
+    private synchronized void release(Entry entry) {
+        entry.usedNanos = System.nanoTime();
+        entry.users--;
+    }
+
+    synchronized void forEach(Consumer<V> action) {
+        entries.values().forEach(entry -> action.accept(entry.value));
+    }
+
+    /** Closes up to {@code max} values that have not been used for that long, and returns how many. */
+    int closeIdle(Duration idle, int max) {
+        return closeIdle(idle, max, value -> false);
+    }
+
+    /** The same, except for those that are {@code busy}. */
+    synchronized int closeIdle(Duration idle, int max, Predicate<V> busy) {
+        int closed = 0;
+        for (Iterator<Entry> all = entries.values().iterator(); all.hasNext() && closed < max; ) {
+            Entry entry = all.next();
+            if (entry.users == 0 && System.nanoTime() - entry.usedNanos >= idle.toNanos() && !busy.test(entry.value)) {
+                all.remove();
+                closer.accept(entry.value);
+                closed++;
+            }
+        }
+        return closed;
+    }
+}

@@ -1,0 +1,97 @@
+package io.raftmq.broker.web.rest;
+
+import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.client.DeadLetter;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.DeadLetterPage;
+import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.cli.CliModels;
+import io.raftmq.client.cli.support.Json;
+import java.util.List;
+
+/** A group's dead letters. */
+final class DeadLetterRoutes {
+
+    private static final String LETTERS = GroupRoutes.GROUP + "/dead-letters";
+    private static final Field TOPIC = Field.of("topic", "Only this topic; default: the group's topics");
+    private static final List<Field> FILTER = List.of(
+            TOPIC,
+            Field.of("id", "Only the message with this id"),
+            Field.of("key", "Only messages with this key"),
+            Field.of("tag", "Only messages with this tag"),
+            Field.of("from:time", "Dead-lettered at or after this time"),
+            Field.of("until:time", "Dead-lettered before this time"));
+    private static final List<Field> ALL =
+            List.of(Field.of("all:bool", "Select all; required if nothing else selects"));
+
+    private DeadLetterRoutes() {}
+
+    static void addTo(Operations api) {
+        api.read("listDeadLetters", LETTERS, "Lists dead letters by partition, oldest first")
+                .with(FILTER)
+                .returnsPage("DeadLetter", DeadLetterRoutes::list);
+        api.read("getDeadLetter", LETTERS + "/{id}", "Shows a dead letter and its message")
+                .with(List.of(TOPIC))
+                .returns("DeadLetterDetails", DeadLetterRoutes::show);
+        api.change("resendDeadLetters", "POST", LETTERS + "/resend", "Redelivers dead letters to their group")
+                .with(FILTER)
+                .with(ALL)
+                .returns(
+                        "resent:int",
+                        in -> Json.map("resent", in.admin().resendDeadLetters(in.group(), selection(in))));
+        api.change("deleteDeadLetters", "DELETE", LETTERS, "Deletes dead letters")
+                .with(FILTER)
+                .with(ALL)
+                .returns(
+                        "deleted:int",
+                        in -> Json.map("deleted", in.admin().deleteDeadLetters(in.group(), selection(in))));
+    }
+
+    private static Object list(Input in) {
+        DeadLetterPage.Position after = Page.after(
+                        in,
+                        parts -> new DeadLetterPage.Position(
+                                new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))),
+                                Long.parseLong(parts.get(2))))
+                .orElse(null);
+        DeadLetterPage page = in.admin().deadLetters(in.group(), filter(in), after, Page.limit(in));
+        DeadLetterPage.Position next = page.next();
+        return Page.json(
+                page.letters().stream().map(CliModels::deadLetter).toList(),
+                next == null
+                        ? null
+                        : Page.key(next.partition().topic(), next.partition().partition(), next.number()),
+                List.of());
+    }
+
+    private static Object show(Input in) {
+        DeadLetterFilter filter = new DeadLetterFilter(in.text("topic"), in.id(), null, null, null, null);
+        DeadLetter letter = in.admin().deadLetters(in.group(), filter, null, 1).letters().stream()
+                .findFirst()
+                .orElseThrow(
+                        () -> HttpError.notFound("group " + in.group() + " has no dead letter for message " + in.id()));
+        MessageView message = letter.message();
+        return Output.plus(
+                CliModels.deadLetter(letter), "message", message == null ? null : CliModels.message(message));
+    }
+
+    private static DeadLetterFilter selection(Input in) {
+        DeadLetterFilter filter = filter(in);
+        if (!in.flag("all") && filter.equals(DeadLetterFilter.all())) {
+            throw Input.invalid("all", "must be true, unless a parameter such as 'id' or 'key' selects dead letters");
+        }
+        return filter;
+    }
+
+    private static DeadLetterFilter filter(Input in) {
+        return new DeadLetterFilter(
+                in.text("topic"),
+                in.optional("id", MessageId::parse).orElse(null),
+                in.text("key"),
+                in.text("tag"),
+                in.time("from"),
+                in.time("until"));
+    }
+}

@@ -1,0 +1,157 @@
+package io.raftmq.broker.web.rest;
+
+import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.WebResponse;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.Filter;
+import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageQuery;
+import io.raftmq.client.MessageTrace;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.cli.CliModels;
+import io.raftmq.client.cli.support.Json;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Stored messages. Reading them leases nothing. */
+final class MessageRoutes {
+
+    private static final String MESSAGE = "/messages/{id}";
+    private static final int MAX_PAGE_BYTES = 8 << 20;
+    private static final int MAX_SCANS = 3;
+
+    /** A scan may read a whole topic, and holds one of the server's few workers meanwhile. */
+    private final Semaphore scans = new Semaphore(MAX_SCANS);
+
+    private record Cursor(MessageId id, Instant storeTime) {
+
+        /** In a partition, pending delayed and half messages come first. */
+        boolean precedes(MessageId other) {
+            return id.held() == other.held() ? id.offset() < other.offset() : id.held();
+        }
+    }
+
+    private MessageRoutes() {}
+
+    static void addTo(Operations api) {
+        MessageRoutes routes = new MessageRoutes();
+        api.read("queryMessages", "/topics/{topic}/messages", "Finds messages, ordered by partition and offset")
+                .with("key", "Only messages with this key")
+                .with("uniqueId", "Only messages with this unique id")
+                .with("filter", "A tag or SQL filter; not with `key` or `uniqueId`")
+                .with("from:time", "Stored at or after this time")
+                .with("to:time", "Stored before this time")
+                .with("partition:int", "Only this partition")
+                .returnsPage("Message", in -> routes.scan(() -> query(in)));
+        api.read(
+                        "auditTopic",
+                        "/topics/{topic}/audit",
+                        "Reads a whole topic to check it for lost or duplicated messages")
+                .returns(
+                        "LossAudit",
+                        in -> routes.scan(() ->
+                                CliModels.lossAudit(in.admin().audit(in.topic()).catchUp())));
+        api.read(
+                        "getMessageAt",
+                        "/topics/{topic}/partitions/{partition}/messages/{offset}",
+                        "Shows the message at an offset")
+                .returns("Message", in -> {
+                    long offset = in.request().pathNumber("offset", Long.MAX_VALUE);
+                    return CliModels.message(in.admin()
+                            .message(in.partition(), offset)
+                            .orElseThrow(() -> missing(in.partition() + " at offset " + offset)));
+                });
+        api.read("getMessage", MESSAGE, "Shows a message").returns("Message", in -> CliModels.message(message(in)));
+        api.read("getMessageBody", MESSAGE + "/body", "Returns a message's body, byte for byte")
+                .returns(
+                        Operation.BYTES,
+                        in -> WebResponse.download(in.id() + ".bin", message(in).body()));
+        api.read("traceMessage", MESSAGE + "/trace", "Shows a message's history and its status in each group")
+                .returns(
+                        "Trace",
+                        in -> CliModels.trace(in.admin()
+                                .trace(in.id())
+                                .filter(trace -> trace.state() != MessageTrace.State.UNKNOWN)
+                                .orElseThrow(() -> missing(in.id()))));
+        api.change(
+                        "redeliver",
+                        "POST",
+                        MESSAGE + "/redeliver",
+                        "Redelivers a message to one group; `offered` is false if it was pending anyway")
+                .with("!group", "The consumer group")
+                .returns(
+                        "offered:bool", in -> Json.map("offered", in.admin().redeliver(in.required("group"), in.id())));
+    }
+
+    private Object scan(Supplier<Object> work) {
+        if (!scans.tryAcquire()) {
+            throw new HttpError(
+                    503,
+                    FailureCode.BUSY.name(),
+                    MAX_SCANS + " searches or audits are running on this node; retry later");
+        }
+        try {
+            return work.get();
+        } finally {
+            scans.release();
+        }
+    }
+
+    private static Object query(Input in) {
+        MessageQuery query = new MessageQuery(
+                in.topic(),
+                -1,
+                in.text("key"),
+                in.text("uniqueId"),
+                in.time("from"),
+                in.time("to"),
+                in.optional("filter", Filter::new).orElse(Filter.all()));
+        Cursor after = Page.after(in, parts -> new Cursor(MessageId.parse(parts.get(0)), Instant.parse(parts.get(1))))
+                .orElse(null);
+        int limit = Page.limit(in);
+        List<MessageView> found = new ArrayList<>();
+        long bytes = 0;
+        for (int partition :
+                TopicRoutes.partitions(in, after == null ? 0 : after.id().partition())) {
+            try (Stream<MessageView> messages = find(in, query.in(partition), after)) {
+                for (Iterator<MessageView> rest = messages.iterator(); rest.hasNext(); ) {
+                    MessageView message = rest.next();
+                    found.add(message);
+                    bytes += message.body().length;
+                    if (found.size() > limit || (found.size() > 1 && bytes > MAX_PAGE_BYTES)) {
+                        return page(found, found.size() - 1);
+                    }
+                }
+            }
+        }
+        return page(found, limit);
+    }
+
+    private static Stream<MessageView> find(Input in, MessageQuery query, @Nullable Cursor after) {
+        if (after == null || after.id().partition() != query.partition()) {
+            return in.admin().find(query);
+        }
+        // Store times never decrease within a partition's queue, so the search can resume at the cursor's.
+        MessageQuery rest = after.id().held() ? query : query.between(after.storeTime(), query.to());
+        return in.admin().find(rest).filter(message -> after.precedes(message.id()));
+    }
+
+    private static Object page(List<MessageView> found, int count) {
+        return Page.first(found, count, last -> Page.key(last.id(), last.storeTime()), CliModels::message, List.of());
+    }
+
+    private static MessageView message(Input in) {
+        return in.admin().message(in.id()).orElseThrow(() -> missing(in.id()));
+    }
+
+    private static HttpError missing(Object place) {
+        return Output.unknown(
+                FailureCode.OFFSET_OUT_OF_RANGE, "message " + place + ": it never existed or is past retention");
+    }
+}

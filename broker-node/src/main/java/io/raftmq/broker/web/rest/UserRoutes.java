@@ -1,0 +1,89 @@
+package io.raftmq.broker.web.rest;
+
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.User;
+import io.raftmq.client.UserChange;
+import io.raftmq.client.cli.CliModels;
+import io.raftmq.client.cli.support.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Users and their permissions. No response holds a password or secret. */
+final class UserRoutes {
+
+    private static final String USER = "/users/{user}";
+    private static final List<Field> RIGHTS = List.of(
+            Field.of("administrator:bool", "All permissions"),
+            Field.of("observer:bool", "May see all figures, but no messages"),
+            Field.of("send:[text]", "Topics to allow sending to: names, or prefixes followed by `*`"),
+            Field.of("receive:[text]", "Topics to allow receiving from"),
+            Field.of("groups:[text]", "Groups to allow using"),
+            Field.of("signingSecret", "The secret key for RocketMQ clients"));
+
+    private UserRoutes() {}
+
+    static void addTo(Operations api) {
+        api.observe("listUsers", "/users", "Lists the users")
+                .returnsPage("User", in -> Page.of(in, in.admin().listUsers(), User::name, CliModels::user, List.of()));
+        api.observe("describeUser", USER, "Shows a user's permissions")
+                .returns(
+                        "User",
+                        in -> CliModels.user(in.admin().listUsers().stream()
+                                .filter(user -> user.name().equals(name(in)))
+                                .findFirst()
+                                .orElseThrow(() -> Output.unknown(FailureCode.UNKNOWN_USER, "user " + name(in)))));
+        api.change("createUser", "POST", "/users", "Creates a user")
+                .with("!name", "The user's name")
+                .with("!password", "The password")
+                .with(RIGHTS)
+                .status(201)
+                .returns("User", in -> CliModels.user(create(in)));
+        api.change("alterUser", "PATCH", USER, "Adds or revokes permissions, or sets a password")
+                .with("password", "The new password")
+                .with(RIGHTS)
+                .with("revokeSend:[text]", "Send grants to revoke")
+                .with("revokeReceive:[text]", "Receive grants to revoke")
+                .with("revokeGroups:[text]", "Group grants to revoke")
+                .with("removeSigningSecret:bool", "Remove the secret key for RocketMQ clients")
+                .returns("User", in -> CliModels.user(in.admin().alterUser(name(in), change(in))));
+        api.change("deleteUser", "DELETE", USER, "Deletes a user").returns("deleted", in -> {
+            in.admin().deleteUser(name(in));
+            return Json.map("deleted", name(in));
+        });
+    }
+
+    private static String name(Input in) {
+        return in.request().path("user");
+    }
+
+    private static User create(Input in) {
+        User user = new User(in.required("name"), in.flag("administrator"), grants(in), false, in.flag("observer"));
+        char[] password = in.required("password").toCharArray();
+        char[] secret = secret(in, "signingSecret");
+        return secret == null
+                ? in.admin().createUser(user, password)
+                : in.admin().createUser(user, password, secret);
+    }
+
+    private static UserChange change(Input in) {
+        boolean removeSecret = in.flag("removeSigningSecret");
+        if (removeSecret && in.has("signingSecret")) {
+            throw Input.invalid("removeSigningSecret", "cannot be combined with 'signingSecret'");
+        }
+        return new UserChange(
+                secret(in, "password"),
+                in.flagIfGiven("administrator"),
+                grants(in),
+                new User.Grants(in.all("revokeSend"), in.all("revokeReceive"), in.all("revokeGroups")),
+                removeSecret ? new char[0] : secret(in, "signingSecret"),
+                in.flagIfGiven("observer"));
+    }
+
+    private static User.Grants grants(Input in) {
+        return new User.Grants(in.all("send"), in.all("receive"), in.all("groups"));
+    }
+
+    private static char @Nullable [] secret(Input in, String name) {
+        return in.optional(name, String::toCharArray).orElse(null);
+    }
+}

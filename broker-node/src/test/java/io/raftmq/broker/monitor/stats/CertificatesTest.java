@@ -1,0 +1,41 @@
+package io.raftmq.broker.monitor.stats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.TestAuthority;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.client.wire.tls.PemFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CertificatesTest {
+    @Test
+    void anUnreadableFileKeepsTheLastKnownExpiry(@TempDir Path dir) throws Exception {
+        TestAuthority authority = new TestAuthority(dir);
+        Path file = authority.issue("node");
+        Certificates certificates = new Certificates(BrokerConfig.of(
+                Map.of(
+                        "node.id",
+                        "1",
+                        "data.dir",
+                        dir.resolve("data").toString(),
+                        "cluster.initial",
+                        "1@127.0.0.1:9712:9711",
+                        "client.tls",
+                        "accept",
+                        "client.tls.certificate",
+                        file.toString(),
+                        "client.tls.key",
+                        authority.key("node").toString()),
+                Map.of()));
+        long expiryMs = PemFile.chain(file)[0].getNotAfter().toInstant().toEpochMilli();
+        assertThat(certificates.firstExpiryMs()).hasValue(expiryMs);
+        assertThat(certificates.raftExpiryMs()).isEmpty();
+
+        Files.writeString(file, "half written");
+        assertThat(certificates.clientExpiryMs()).hasValue(expiryMs);
+    }
+}

@@ -1,0 +1,52 @@
+package io.raftmq.broker.request.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.access.Observation;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ScrubRequest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Lists the exceptions, so that a new API is closed to observers and audited unless somebody decides otherwise. */
+class ApiKindsTest {
+    /** They return figures and names, but no message, key or secret. */
+    private static final String OBSERVED = """
+            PING METADATA LIST_OFFSETS FETCH_OFFSET LIST_GROUPS DESCRIBE_GROUP DESCRIBE_PARTITION LIST_CLIENTS LIST_PRODUCERS
+            LIST_QUOTAS LIST_REFUSALS PLAN_REBALANCE LIST_TIMERS LIST_TRANSACTIONS NODE_STATS
+            GROUP_LEDGER
+            """;
+
+    private static final String OTHER_READS = """
+            DESCRIBE_CONFIG BACKUP_METADATA BACKUP_USERS BACKUP_PARTITION LIST_AUDIT LIST_USERS NODE_DIAGNOSTICS LIST_DEAD_LETTERS
+            FIND_MESSAGES TRACE_MESSAGE RESTORE_SURVEY
+            """;
+
+    /** Applications' traffic, and the data of a restore, whose start is audited. */
+    private static final String DATA = """
+            HANDSHAKE AUTHENTICATE PRODUCE INIT_PRODUCER FETCH COMMIT_OFFSET REGISTER_CLASSIC_GROUP CLASSIC_QUEUE RECEIVE ACK
+            CHANGE_INVISIBLE SUBSCRIBE UNSUBSCRIBE CHECK_TRANSACTIONS ADD_DEAD_LETTER AWAIT_ASSIGNMENT ACQUIRE CLAIM SETTLE_CLAIM
+            CLAIM_BATCH RESTORE_REPLICA RESTORE_PREPARE ADOPT
+            """;
+
+    @Test
+    void observersGetOnlyFiguresAndNames() {
+        ScrubRequest start = ScrubRequest.newBuilder().setStart(true).build();
+        assertThat(Stream.of(ApiKey.values()).filter(api -> Observation.includes(api, () -> start)))
+                .containsExactlyInAnyOrderElementsOf(apis(OBSERVED));
+    }
+
+    @Test
+    void everyOtherRequestOfAClientIsAudited() {
+        assertThat(Stream.of(ApiKey.values()).filter(api -> !api.isBetweenNodes() && !AuditedApis.includes(api)))
+                .containsExactlyInAnyOrderElementsOf(apis(OBSERVED + OTHER_READS + DATA));
+    }
+
+    private static List<ApiKey> apis(String names) {
+        return Arrays.stream(names.strip().split("\\s+", -1))
+                .map(ApiKey::valueOf)
+                .toList();
+    }
+}
