@@ -26,6 +26,9 @@ final class DeliveryChecker {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
+    /** A group's first commit passes unknown messages if the leader that served them has been killed. */
+    private static final Set<Part> PASSED_BY_A_COMMIT = Set.of(Part.COMMITTED, Part.UNKNOWN);
+
     private final Site site;
     private final Site.Group group;
     private final boolean onlyLeases;
@@ -85,9 +88,9 @@ final class DeliveryChecker {
                             bodies.stream()
                                     .filter(body -> body.startsWith(POISON))
                                     .count());
-            // The parts add up to the total, so without COMMITTED these bounds are equalities.
+            // The parts add up to the total, so with only leases these bounds are equalities.
             for (Part part : Part.values()) {
-                if (onlyLeases || part != Part.COMMITTED) {
+                if (onlyLeases || !PASSED_BY_A_COMMIT.contains(part)) {
                     assertThat(counts.of(part))
                             .as("%s of %s in %s", part, topic, ledger)
                             .isLessThanOrEqualTo(seen.getOrDefault(part, 0L));
