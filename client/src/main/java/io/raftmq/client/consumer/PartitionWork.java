@@ -1,7 +1,6 @@
 package io.raftmq.client.consumer;
 
 import io.raftmq.client.BatchMessageListener;
-import io.raftmq.client.BatchResult;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.net.ClientThreads;
@@ -136,22 +135,9 @@ final class PartitionWork {
             }
             running++;
         }
-        BatchResult result = BatchResult.retryAll();
-        @Nullable Failure thrown = null;
         try {
-            BatchResult said = listener.onMessages(views);
-            result = said == null ? result : said;
-        } catch (RuntimeException e) {
-            thrown = Failure.thrown(e);
-            LOG.warn("group {}: the listener threw an exception for {}", options.group(), views.get(0), e);
-        } catch (Error e) {
-            thrown = Failure.thrown(e);
-            LOG.error("group {}: the listener threw an exception for {}", options.group(), views.get(0), e);
-            throw e;
+            ListenerCall.run(options.group(), listener, views, (failure, index) -> settle(batch.get(index), failure));
         } finally {
-            for (int i = 0; i < batch.size(); i++) {
-                settle(batch.get(i), thrown != null ? thrown : Failure.of(result, views.get(i)));
-            }
             ended();
         }
     }
