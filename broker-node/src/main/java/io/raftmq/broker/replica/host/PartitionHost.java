@@ -6,18 +6,12 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
 import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.Partition;
-import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.Repair;
-import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the replicas that the metadata places on this node, and erases those it says are gone, on its word alone. All of
- * that happens on one thread of its own, since starting and stopping a group blocks.
+ * Schedules the work on this node's replicas: {@link LocalReplicas}, {@link ReplicaEraser} and {@link LeaderDuties}. All of
+ * it happens on one thread of its own, since starting and stopping a group blocks.
  */
 public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
@@ -55,8 +48,6 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     /** While the disk is short, expired messages do not wait for their turn. */
     private static final Duration RELIEVE_DISK_EVERY = Duration.ofSeconds(1);
-    /** Each waits for the disk, and everything else this thread does waits with it. */
-    private static final int ERASED_A_ROUND = 32;
     /** For all replicas together when the node stops: on a full disk some wait until they are interrupted, which comes later. */
     private static final Duration END_WAIT = Duration.ofSeconds(10);
 
@@ -83,11 +74,8 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private volatile boolean closing;
 
     private final Quarantine quarantine;
-    // On the host's thread:
-    private final Map<GroupId, Boolean> syncOf = new HashMap<>();
-    private final Set<GroupId> notStarted = new HashSet<>();
-    private final Departures departures;
-    private final ErasureCheck erasures;
+    private final LocalReplicas replicas;
+    private final ReplicaEraser eraser;
 
     /**
      * @param quarantine what is found damaged goes there
@@ -119,15 +107,22 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.image = image;
         this.epoch = epoch;
         this.lookedNanos = services.monotonicNanos().getAsLong() - LOOK_APART.toNanos();
-        this.erasures = new ErasureCheck(store);
-        this.departures = new Departures(services.limits().keepDeparted());
+        this.replicas =
+                new LocalReplicas(store, self, nodeId, services, partitions, this, limit, quarantine, image, epoch);
+        this.eraser = new ReplicaEraser(
+                store,
+                replicas,
+                disk,
+                quarantine,
+                image,
+                services.monotonicNanos(),
+                services.limits().keepDeparted());
     }
 
     /** Begins; returns at once. */
     public void start() {
         thread.execute(() -> {
-            notStarted.addAll(store.localGroups());
-            notStarted.remove(GroupId.METADATA);
+            replicas.findStored();
             reconcile();
         });
         every(ATTEND_EVERY, this::attendSoon);
@@ -167,8 +162,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     public CompletableFuture<Void> stopForRestore(GroupId id, boolean givenUp) {
         return CompletableFuture.runAsync(
                 () -> {
-                    stop(id);
-                    notStarted.add(id);
+                    replicas.suspend(id);
                     if (givenUp) {
                         quarantine.end(id);
                     }
@@ -183,7 +177,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     /** Replicas that were moved away, but are not erased because they hold committed entries that their leader lacks. */
     public Set<GroupId> keptForSafety() {
-        return erasures.kept();
+        return eraser.kept();
     }
 
     /** How many replicas may run here, and which do not because of that. */
@@ -230,14 +224,14 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             return; // what is cut off now looks like damage; what is damaged is found at the next start
         }
         quarantine.add(id, why);
-        execute(() -> stop(id));
+        execute(() -> replicas.stop(id));
     }
 
     @Override
     public void failed(GroupId id, String why) {
         if (!closing) {
             quarantine.failures().add(id, why, nanos());
-            execute(() -> stop(id));
+            execute(() -> replicas.stop(id));
         }
     }
 
@@ -257,7 +251,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
         long deadline = nanos() + END_WAIT.toNanos();
         for (PartitionRuntime runtime : List.copyOf(partitions.all())) {
-            beginToStop(runtime)
+            replicas.beginToStop(runtime)
                     .completeOnTimeout(null, Math.max(0, deadline - nanos()), TimeUnit.NANOSECONDS)
                     .join();
         }
@@ -271,6 +265,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
                 firstCatchUp.look(running());
             }
         });
+    }
+
+    private void reconcile() {
+        replicas.startMissing();
+        eraser.eraseDeparted();
     }
 
     private void balance() {
@@ -291,185 +290,6 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             }
         }
         return running;
-    }
-
-    private void reconcile() {
-        notStarted.addAll(quarantine.failures().takeDue(nanos()));
-        MetadataImage now = image.get();
-        // Found first, started afterwards: the JVM would compile all of a start into a loop over every partition.
-        List<Partition> missing = now.partitions().values().stream()
-                .filter(partition -> isMissing(now, partition))
-                .sorted(Comparator.comparing(this::startsLast))
-                .toList();
-        stopDeparted(partitions.all().size() + missing.size() - limit.limit());
-        // A failed replica keeps its share of the limit until it is started again.
-        limit.admit(
-                        now,
-                        missing,
-                        id -> partitions.get(id) != null,
-                        partitions.all().size() + quarantine.failures().count())
-                .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
-        notStarted.addAll(store.takeImported());
-        Set<GroupId> leaving = new HashSet<>(notStarted);
-        leaving.addAll(quarantine.reasons().keySet());
-        leaving.removeIf(id -> !isToGo(id));
-        for (PartitionRuntime runtime : partitions.all()) {
-            if (isToGo(runtime.id())) {
-                leaving.add(runtime.id());
-            }
-        }
-        // On a full disk they stay until there is room: this thread must not wait for it, having everything else to do.
-        if (!leaving.isEmpty() && store.hasRoom()) {
-            erase(leaving.stream().limit(ERASED_A_ROUND).collect(Collectors.toSet()));
-        }
-    }
-
-    /** Stops up to so many replicas that are only waiting to be erased, to free their heap for others. Their data stays. */
-    private void stopDeparted(int most) {
-        if (most <= 0) {
-            return;
-        }
-        List<GroupId> departed = partitions.all().stream()
-                .map(PartitionRuntime::id)
-                .filter(this::hasNoPlace)
-                .limit(most)
-                .toList();
-        departed.forEach(this::stop);
-        notStarted.addAll(departed);
-    }
-
-    /** Whether a replica should run here and does not, or not as its topic says. */
-    private boolean isMissing(MetadataImage now, Partition partition) {
-        GroupId id = partition.id();
-        return partition.belongsTo(self)
-                && !quarantine.holds(id)
-                && now.topic(id.topicUid())
-                        .filter(topic -> !topic.isRestoring(id.partition())
-                                && !runsAs(id, topic.config().syncBeforeAck()))
-                        .isPresent();
-    }
-
-    private boolean runsAs(GroupId id, boolean sync) {
-        return partitions.get(id) != null && Boolean.valueOf(sync).equals(syncOf.get(id));
-    }
-
-    /**
-     * A new partition's first leader asks for votes at once, in vain if the other nodes have not started their replicas. Only a new one's
-     * wait for it: after a restart it would come too late to be elected.
-     */
-    private boolean startsLast(Partition partition) {
-        return partition.term() == 0 && preferredLeader(partition).equals(self);
-    }
-
-    private static PeerAddress preferredLeader(Partition partition) {
-        return partition.replicas().get(0).peer();
-    }
-
-    private void host(Partition partition, Topic topic) {
-        GroupId id = partition.id();
-        boolean sync = topic.config().syncBeforeAck();
-        if (quarantine.holds(id)) {
-            return; // since it was found missing: other starts may have taken seconds
-        }
-        stop(id);
-        syncOf.put(id, sync);
-        notStarted.remove(id);
-        PartitionRuntime runtime = new PartitionRuntime(id, services, this);
-        try {
-            RaftGroup group = store.start(
-                    new GroupOptions(
-                            id,
-                            partition.initialVotersFor(self),
-                            preferredLeader(partition),
-                            sync,
-                            runtime.loop(),
-                            partition.voters()),
-                    runtime);
-            runtime.attach(group);
-            partitions.put(
-                    runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found
-        } catch (RuntimeException e) {
-            LOG.error("group {}: cannot be started on this node", id, e);
-            if (Corruption.caused(e)) {
-                quarantine.add(id, "cannot be started: " + e.getMessage());
-            } else {
-                failed(id, "cannot be started: " + e.getMessage());
-            }
-        }
-    }
-
-    /** Whether the newest metadata here has no place for a replica, and nothing speaks for keeping it a while. */
-    private boolean isToGo(GroupId id) {
-        if (!hasNoPlace(id)) {
-            departures.forget(id);
-            return false;
-        }
-        if (erasures.keeps(image.get(), id)) {
-            return false;
-        }
-        return image.get().wasDeleted(id.topicUid())
-                || quarantine.isDamaged(id)
-                || ((quarantine.isWorthless(id) || disk.isShort())
-                        ? ErasureCheck.isHeldElsewhere(image.get(), id)
-                        : departures.isOver(id, nanos()));
-    }
-
-    private boolean hasNoPlace(GroupId id) {
-        return image.get().mayErase(id, nodeId, self, epoch.getAsLong());
-    }
-
-    /**
-     * Erases replicas that the metadata has no place for. This node may hear late of a partition that was moved back, and the
-     * replica, which still ran, may have voted and acknowledged since. So it is stopped first, and goes only if metadata as
-     * new as all it did has no place for it either. Else the next round starts it again, with all it has, or asks anew.
-     *
-     * <p>A replica is in no list of the metadata only after its removal from the voters was committed ({@link MembershipMover}). If
-     * the partition returns, the store keeps the new, empty replica from acting as the voter that old configurations name.
-     */
-    private void erase(Set<GroupId> leaving) {
-        leaving.forEach(this::stop);
-        notStarted.addAll(leaving);
-        if (!isUpToDate()) {
-            return;
-        }
-        for (GroupId id : leaving) {
-            if (hasNoPlace(id) && (quarantine.isWorthless(id) || erasures.mayErase(image.get(), id))) {
-                LOG.info("Raft group {}: the replica on this node is no longer in the metadata and is erased", id);
-                store.erase(id);
-                notStarted.remove(id);
-                quarantine.end(id);
-                departures.forget(id);
-            }
-        }
-    }
-
-    /** Has the image show all that was decided before this call; false if no metadata leader answers, within 2 s at most. */
-    private boolean isUpToDate() {
-        return store.group(GroupId.METADATA)
-                .map(metadata -> metadata.catchUp()
-                        .handle((done, failure) -> failure == null)
-                        .join())
-                .orElse(false);
-    }
-
-    private void stop(GroupId id) {
-        PartitionRuntime runtime = partitions.get(id);
-        if (runtime == null) {
-            return;
-        }
-        beginToStop(runtime).join();
-    }
-
-    /** Completes when nothing touches its state any more; one whose state waits for room on the disk waits with it. */
-    private CompletableFuture<Void> beginToStop(PartitionRuntime runtime) {
-        partitions.remove(runtime.id());
-        syncOf.remove(runtime.id());
-        runtime.prepareStop();
-        RaftGroup group = runtime.group();
-        if (group != null) {
-            group.stop();
-        }
-        return runtime.end();
     }
 
     /** Runs what a leader does to its groups only once this node's own registration is in the image: an older one may be wrong. */

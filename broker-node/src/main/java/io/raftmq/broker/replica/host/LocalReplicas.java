@@ -1,0 +1,208 @@
+package io.raftmq.broker.replica.host;
+
+import io.raftmq.broker.replica.runtime.PartitionEvents;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import io.raftmq.broker.replica.runtime.Partitions;
+import io.raftmq.broker.replica.runtime.RuntimeServices;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.store.Corruption;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.GroupOptions;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.RaftGroup;
+import io.raftmq.store.raft.RaftStore;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and stops this node's replicas. Blocks, and runs on the {@link PartitionHost}'s thread. */
+final class LocalReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
+
+    private final Map<GroupId, Boolean> syncOf = new HashMap<>();
+    private final Set<GroupId> notStarted = new HashSet<>();
+    private final RaftStore store;
+    private final PeerAddress self;
+    private final int nodeId;
+    private final RuntimeServices services;
+    private final Partitions partitions;
+    private final PartitionEvents events;
+    private final ReplicaLimit limit;
+    private final Quarantine quarantine;
+    private final Supplier<MetadataImage> image;
+    private final LongSupplier epoch;
+
+    LocalReplicas(
+            RaftStore store,
+            PeerAddress self,
+            int nodeId,
+            RuntimeServices services,
+            Partitions partitions,
+            PartitionEvents events,
+            ReplicaLimit limit,
+            Quarantine quarantine,
+            Supplier<MetadataImage> image,
+            LongSupplier epoch) {
+        this.store = store;
+        this.self = self;
+        this.nodeId = nodeId;
+        this.services = services;
+        this.partitions = partitions;
+        this.events = events;
+        this.limit = limit;
+        this.quarantine = quarantine;
+        this.image = image;
+        this.epoch = epoch;
+    }
+
+    void findStored() {
+        notStarted.addAll(store.localGroups());
+        notStarted.remove(GroupId.METADATA);
+    }
+
+    /** The replicas that have data here, whether they run or not. */
+    Stream<GroupId> all() {
+        return Stream.concat(
+                Stream.concat(notStarted.stream(), quarantine.reasons().keySet().stream()),
+                partitions.all().stream().map(PartitionRuntime::id));
+    }
+
+    /** Stops a replica, and remembers that its data is here. */
+    void suspend(GroupId id) {
+        stop(id);
+        notStarted.add(id);
+    }
+
+    void erased(GroupId id) {
+        notStarted.remove(id);
+    }
+
+    /** Starts the replicas that should run here and do not. */
+    void startMissing() {
+        notStarted.addAll(
+                quarantine.failures().takeDue(services.monotonicNanos().getAsLong()));
+        MetadataImage now = image.get();
+        // Found first, started afterwards: the JVM would compile all of a start into a loop over every partition.
+        List<Partition> missing = now.partitions().values().stream()
+                .filter(partition -> isMissing(now, partition))
+                .sorted(Comparator.comparing(this::startsLast))
+                .toList();
+        stopDeparted(partitions.all().size() + missing.size() - limit.limit());
+        // A failed replica keeps its share of the limit until it is started again.
+        limit.admit(
+                        now,
+                        missing,
+                        id -> partitions.get(id) != null,
+                        partitions.all().size() + quarantine.failures().count())
+                .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
+        notStarted.addAll(store.takeImported());
+    }
+
+    /** Stops up to so many replicas that are only waiting to be erased, to free their heap for others. Their data stays. */
+    private void stopDeparted(int most) {
+        if (most <= 0) {
+            return;
+        }
+        List<GroupId> departed = partitions.all().stream()
+                .map(PartitionRuntime::id)
+                .filter(this::hasNoPlace)
+                .limit(most)
+                .toList();
+        departed.forEach(this::suspend);
+    }
+
+    /** Whether a replica should run here and does not, or not as its topic says. */
+    private boolean isMissing(MetadataImage now, Partition partition) {
+        GroupId id = partition.id();
+        return partition.belongsTo(self)
+                && !quarantine.holds(id)
+                && now.topic(id.topicUid())
+                        .filter(topic -> !topic.isRestoring(id.partition())
+                                && !runsAs(id, topic.config().syncBeforeAck()))
+                        .isPresent();
+    }
+
+    private boolean runsAs(GroupId id, boolean sync) {
+        return partitions.get(id) != null && Boolean.valueOf(sync).equals(syncOf.get(id));
+    }
+
+    /**
+     * A new partition's first leader asks for votes at once, in vain if the other nodes have not started their replicas. Only a new one's
+     * wait for it: after a restart it would come too late to be elected.
+     */
+    private boolean startsLast(Partition partition) {
+        return partition.term() == 0 && preferredLeader(partition).equals(self);
+    }
+
+    private static PeerAddress preferredLeader(Partition partition) {
+        return partition.replicas().get(0).peer();
+    }
+
+    private void host(Partition partition, Topic topic) {
+        GroupId id = partition.id();
+        boolean sync = topic.config().syncBeforeAck();
+        if (quarantine.holds(id)) {
+            return; // since it was found missing: other starts may have taken seconds
+        }
+        stop(id);
+        syncOf.put(id, sync);
+        notStarted.remove(id);
+        PartitionRuntime runtime = new PartitionRuntime(id, services, events);
+        try {
+            RaftGroup group = store.start(
+                    new GroupOptions(
+                            id,
+                            partition.initialVotersFor(self),
+                            preferredLeader(partition),
+                            sync,
+                            runtime.loop(),
+                            partition.voters()),
+                    runtime);
+            runtime.attach(group);
+            partitions.put(
+                    runtime); // also if it was quarantined meanwhile: it is about to be stopped, and must be found
+        } catch (RuntimeException e) {
+            LOG.error("group {}: cannot be started on this node", id, e);
+            if (Corruption.caused(e)) {
+                quarantine.add(id, "cannot be started: " + e.getMessage());
+            } else {
+                events.failed(id, "cannot be started: " + e.getMessage());
+            }
+        }
+    }
+
+    boolean hasNoPlace(GroupId id) {
+        return image.get().mayErase(id, nodeId, self, epoch.getAsLong());
+    }
+
+    void stop(GroupId id) {
+        PartitionRuntime runtime = partitions.get(id);
+        if (runtime == null) {
+            return;
+        }
+        beginToStop(runtime).join();
+    }
+
+    /** Completes when nothing touches its state any more; one whose state waits for room on the disk waits with it. */
+    CompletableFuture<Void> beginToStop(PartitionRuntime runtime) {
+        partitions.remove(runtime.id());
+        syncOf.remove(runtime.id());
+        runtime.prepareStop();
+        RaftGroup group = runtime.group();
+        if (group != null) {
+            group.stop();
+        }
+        return runtime.end();
+    }
+}
