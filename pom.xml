@@ -22,6 +22,7 @@
     <module>meta</module>
     <module>broker-node</module>
     <module>broker-node/embedded</module>
+    <module>chaos-tests/examples</module>
     <module>chaos-tests</module>
     <module>deploy</module>
   </modules>

@@ -39,6 +39,18 @@
       <artifactId>broker-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>chaos-tests-examples</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- The artifact "client" has the same classes. -->
+        <exclusion>
+          <groupId>io.raftmq</groupId>
+          <artifactId>raftmq-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -64,7 +64,7 @@ public final class Libraries {
                 + "License texts and copyright notices are in this directory, and those from inside the jars in bundled/.\n");
         for (Path jar : jars(args[3])) {
             String name = jar.getFileName().toString();
-            if (List.of("raft-store", "client", "meta", "broker-node", "chaos-tests")
+            if (List.of("raft-store", "client", "meta", "broker-node", "chaos-tests", "chaos-tests-examples")
                     .contains(name.replace(ownSuffix, ""))) {
                 Path own = copy(jar, name.startsWith("chaos-tests") ? lib.resolve("suite") : lib);
                 sbom.add(sbomEntry(own, Path.of("io.raftmq", name.replace(ownSuffix, ""), args[2]), "Apache-2.0"));

@@ -1,9 +1,9 @@
 package io.raftmq.chaos.shop;
 
-import io.raftmq.chaos.shop.model.ShopTopics;
 import io.raftmq.chaos.workload.Topics;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.example.shop.model.ShopTopics;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -3,7 +3,7 @@ package io.raftmq.chaos.shop;
 import io.raftmq.chaos.cluster.BrokerCommand;
 import io.raftmq.chaos.cluster.ClusterException;
 import io.raftmq.chaos.shop.audit.ShopBooks;
-import io.raftmq.chaos.shop.service.ServiceMain;
+import io.raftmq.example.shop.service.ServiceMain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

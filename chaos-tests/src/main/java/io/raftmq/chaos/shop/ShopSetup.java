@@ -1,13 +1,13 @@
 package io.raftmq.chaos.shop;
 
-import io.raftmq.chaos.shop.model.ShopGroups;
-import io.raftmq.chaos.shop.model.ShopTopics;
 import io.raftmq.chaos.workload.Topics;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.GroupSettings.WhenExhausted;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RetryPolicy;
+import io.raftmq.example.shop.model.ShopGroups;
+import io.raftmq.example.shop.model.ShopTopics;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.raftmq.chaos.shop;
 
-import io.raftmq.chaos.shop.model.ShopGroups;
-import io.raftmq.chaos.shop.model.ShopTopics;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.example.shop.model.ShopGroups;
+import io.raftmq.example.shop.model.ShopTopics;
 import java.util.List;
 
 /**

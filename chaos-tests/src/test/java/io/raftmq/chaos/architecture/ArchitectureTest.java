@@ -37,7 +37,7 @@ final class ArchitectureTest {
             "meta.state..",
             "meta.placement..",
             "meta.record..",
-            "chaos.shop.model..");
+            "example.shop.model..");
 
     private static final SliceAssignment EACH_PACKAGE = new SliceAssignment() {
         @Override
@@ -240,13 +240,13 @@ final class ArchitectureTest {
             .resideInAnyPackage("java.io", "java.nio..", "java.net");
 
     @ArchTest
-    static final ArchRule THE_EXAMPLE_SHOP_USES_ONLY_THE_PUBLIC_API = noClasses()
+    static final ArchRule EXAMPLES_USE_ONLY_THE_PUBLIC_API = noClasses()
             .that()
-            .resideInAnyPackage(ours("chaos.shop.service..", "chaos.shop.model..", "chaos.shop.book.."))
+            .resideInAnyPackage(ours("example.."))
             .should()
             .dependOnClassesThat(resideInAPackage("io.raftmq..")
                     .and(not(resideInAPackage("io.raftmq.client")))
-                    .and(not(resideInAPackage("io.raftmq.chaos.shop.(service|model|book)"))));
+                    .and(not(resideInAPackage("io.raftmq.example.."))));
 
     @ArchTest
     static final ArchRule THE_PUBLIC_API_SHOWS_ONLY_ITSELF = methods()

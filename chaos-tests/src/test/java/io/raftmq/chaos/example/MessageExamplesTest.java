@@ -7,6 +7,11 @@ import io.raftmq.client.GroupTrace;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.example.ClaimsExample;
+import io.raftmq.example.FifoExample;
+import io.raftmq.example.FilterExample;
+import io.raftmq.example.FirstProgram;
+import io.raftmq.example.TraceExample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +36,7 @@ class MessageExamplesTest {
 
     @Test
     void theReadmeHasTheFirstProgramAsItIsRunHere() throws IOException {
-        String program = Files.readString(Path.of("src/test/java/io/raftmq/chaos/example/FirstProgram.java"));
+        String program = Files.readString(Path.of("examples/src/main/java/io/raftmq/example/FirstProgram.java"));
         String readme = Files.readString(Path.of("../README.md"));
         String shown =
                 readme.substring(readme.indexOf("```java\n") + 8, readme.indexOf("```\n", readme.indexOf("```java\n")));

@@ -7,6 +7,8 @@ import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.example.RequestReplyExample;
+import io.raftmq.example.TransactionExample;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

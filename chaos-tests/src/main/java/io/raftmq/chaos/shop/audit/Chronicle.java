@@ -1,7 +1,7 @@
 package io.raftmq.chaos.shop.audit;
 
-import io.raftmq.chaos.shop.book.Line;
-import io.raftmq.chaos.shop.book.What;
+import io.raftmq.example.shop.book.Line;
+import io.raftmq.example.shop.book.What;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.raftmq.chaos.shop.audit;
 
-import io.raftmq.chaos.shop.book.Line;
-import io.raftmq.chaos.shop.book.What;
-import io.raftmq.chaos.shop.model.Plan;
+import io.raftmq.example.shop.book.Line;
+import io.raftmq.example.shop.book.What;
+import io.raftmq.example.shop.model.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.raftmq.chaos.shop.audit;
 
-import io.raftmq.chaos.shop.book.Book;
-import io.raftmq.chaos.shop.book.Line;
-import io.raftmq.chaos.shop.book.What;
+import io.raftmq.example.shop.book.Book;
+import io.raftmq.example.shop.book.Line;
+import io.raftmq.example.shop.book.What;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

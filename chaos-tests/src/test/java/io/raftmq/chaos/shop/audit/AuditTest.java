@@ -2,10 +2,10 @@ package io.raftmq.chaos.shop.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.chaos.shop.book.Book;
-import io.raftmq.chaos.shop.book.Line;
-import io.raftmq.chaos.shop.book.What;
-import io.raftmq.chaos.shop.model.Plan;
+import io.raftmq.example.shop.book.Book;
+import io.raftmq.example.shop.book.Line;
+import io.raftmq.example.shop.book.What;
+import io.raftmq.example.shop.model.Plan;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

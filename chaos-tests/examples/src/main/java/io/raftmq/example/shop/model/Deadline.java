@@ -1,0 +1,4 @@
+package io.raftmq.example.shop.model;
+
+/** The time to pay is over. */
+public record Deadline(String order) {}

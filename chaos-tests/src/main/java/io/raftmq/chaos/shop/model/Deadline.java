@@ -1,4 +1,0 @@
-package io.raftmq.chaos.shop.model;
-
-/** The time to pay is over. */
-public record Deadline(String order) {}

@@ -1,4 +1,0 @@
-package io.raftmq.chaos.shop.model;
-
-/** An amount was collected. */
-public record Payment(String order, long cents) {}
