@@ -45,7 +45,6 @@ import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.broker.replica.runtime.PartitionLoops;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
-import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
 import io.raftmq.broker.request.NamedListener;
@@ -53,6 +52,7 @@ import io.raftmq.broker.request.admin.ListAuditHandler;
 import io.raftmq.broker.request.admin.ListClientsHandler;
 import io.raftmq.broker.request.audit.AuditLog;
 import io.raftmq.broker.request.backup.BackupHandlers;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.quota.Quotas;
 import io.raftmq.broker.request.routing.ForwardHandler;
@@ -76,7 +76,6 @@ import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -376,28 +375,23 @@ final class NodeAssembly {
                         storage.self(),
                         hosting.view().disk(),
                         hosting.view().host())),
-                Map.of(
-                        ApiKey.FORWARD,
-                        new ForwardHandler(dispatcher, access),
-                        ApiKey.LIST_AUDIT,
-                        new ListAuditHandler(hosting.services(), audit),
-                        ApiKey.GATEWAY,
-                        peers::handle,
-                        ApiKey.DISK_STATUS,
-                        hosting.view().pressure()::handle,
-                        ApiKey.NODE_STATS,
-                        hosting.view().stats()::handle,
-                        ApiKey.NODE_DIAGNOSTICS,
-                        new DiagnosticsHandler(hosting.view())::handle,
-                        ApiKey.LIST_CLIENTS,
-                        new ListClientsHandler(
-                                hosting.services(),
-                                List.of(
-                                        network.server()::clients,
-                                        rocketMq == null ? List::of : rocketMq::clients,
-                                        () -> startedGrpc
-                                                .map(grpc -> grpc.clients())
-                                                .orElse(List.of())))));
+                new ApiTable()
+                        .put(ApiKey.FORWARD, new ForwardHandler(dispatcher, access))
+                        .put(ApiKey.LIST_AUDIT, new ListAuditHandler(hosting.services(), audit))
+                        .put(ApiKey.GATEWAY, peers::handle)
+                        .put(ApiKey.DISK_STATUS, hosting.view().pressure()::handle)
+                        .put(ApiKey.NODE_STATS, hosting.view().stats()::handle)
+                        .put(ApiKey.NODE_DIAGNOSTICS, new DiagnosticsHandler(hosting.view())::handle)
+                        .put(
+                                ApiKey.LIST_CLIENTS,
+                                new ListClientsHandler(
+                                        hosting.services(),
+                                        List.of(
+                                                network.server()::clients,
+                                                rocketMq == null ? List::of : rocketMq::clients,
+                                                () -> startedGrpc
+                                                        .map(grpc -> grpc.clients())
+                                                        .orElse(List.of())))));
         dispatcher.serve(handlers.wrapping(
                 ApiKey.REGISTER_NODE,
                 register -> NodeMove.guardJoins(register, config, storage.self(), storage.meta()::image)));

@@ -82,17 +82,19 @@ final class NodeMove {
     }
 
     /** Holds back other nodes' registrations until the metadata has this node's address: they could not reach it. */
-    static ApiHandler guardJoins(
-            ApiHandler register, BrokerConfig config, PeerAddress self, Supplier<MetadataImage> images) {
-        return call -> {
+    static ApiHandler<RegisterNodeRequest> guardJoins(
+            ApiHandler<RegisterNodeRequest> register,
+            BrokerConfig config,
+            PeerAddress self,
+            Supplier<MetadataImage> images) {
+        return (call, request) -> {
             MetadataImage image = images.get();
             boolean unrecorded = image.nodes().size() <= 1
                     && !image.node(config.nodeId())
                             .map(Node::raft)
                             .orElse(Endpoint.of(self))
                             .equals(configured(config));
-            if (unrecorded
-                    && call.header(RegisterNodeRequest.parser()).getNode().getId() != config.nodeId()) {
+            if (unrecorded && request.getNode().getId() != config.nodeId()) {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY,
                         "node " + config.nodeId() + " has a new address, which is recorded only at feature level "
@@ -100,7 +102,7 @@ final class NodeMove {
                                 + FeatureLevel.ADDRESSES,
                         RETRY_MS));
             } else {
-                register.handle(call);
+                register.handle(call, request);
             }
         };
     }

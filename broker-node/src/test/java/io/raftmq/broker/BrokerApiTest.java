@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Principal;
@@ -20,7 +21,6 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.InquireRequest;
-import io.raftmq.client.wire.proto.InquireResponse;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.scram.ClusterKey;
@@ -70,7 +70,7 @@ class BrokerApiTest {
             assertRefused(
                     node,
                     "writer",
-                    Request.of(ApiKey.INQUIRE, InquireRequest.getDefaultInstance(), InquireResponse.parser()),
+                    Request.of(ApiKey.INQUIRE, InquireRequest.getDefaultInstance()),
                     ErrorCode.FORBIDDEN);
         }
 
@@ -108,22 +108,18 @@ class BrokerApiTest {
     private Request<ProduceResponse> produce(int sequence) {
         return Request.of(
                         ApiKey.PRODUCE,
-                        ProduceRequest.newBuilder().setTopicUid(uid).build(),
-                        ProduceResponse.parser())
+                        ProduceRequest.newBuilder().setTopicUid(uid).build())
                 .withPayload(ByteBuffer.wrap(WireProbe.batch(77, sequence, new byte[LARGE])))
-                .withTimeout(Duration.ofSeconds(60))
-                .asRepeatable();
+                .withTimeout(Duration.ofSeconds(60));
     }
 
     private Request<FetchResponse> fetch(long offset) {
         FetchRequest header =
                 FetchRequest.newBuilder().setTopicUid(uid).setOffset(offset).build();
-        return Request.of(ApiKey.FETCH, header, FetchResponse.parser())
-                .withTimeout(Duration.ofSeconds(60))
-                .asRepeatable();
+        return Request.of(ApiKey.FETCH, header).withTimeout(Duration.ofSeconds(60));
     }
 
-    private <T> Response<T> call(int node, String user, Request<T> request) throws Exception {
+    private <T extends Message> Response<T> call(int node, String user, Request<T> request) throws Exception {
         BrokerApi api = cluster.node(node).api();
         Principal who = user == null
                 ? null

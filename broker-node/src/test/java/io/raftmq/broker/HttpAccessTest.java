@@ -29,7 +29,6 @@ import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
-import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import io.raftmq.client.wire.scram.ClusterKey;
 import java.net.InetAddress;
 import java.net.URI;
@@ -126,8 +125,7 @@ class HttpAccessTest {
                                                 .topic("orders")
                                                 .orElseThrow()
                                                 .uid())
-                                        .build(),
-                                ResetOffsetResponse.parser()))
+                                        .build()))
                         .get()
                         .toString()));
         router.addAsync(

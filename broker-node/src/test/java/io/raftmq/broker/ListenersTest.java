@@ -29,7 +29,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -148,8 +147,8 @@ class ListenersTest {
     @Test
     void nodeToNodeApisAreRefused() throws Exception {
         try (WireProbe probe = new WireProbe(MAPPED.get(1).outer)) {
-            for (ApiKey api :
-                    Stream.of(ApiKey.values()).filter(ApiKey::isBetweenNodes).toList()) {
+            for (ApiKey<?, ?> api :
+                    ApiKey.values().stream().filter(ApiKey::isBetweenNodes).toList()) {
                 assertThat(probe.ask(api, PingRequest.getDefaultInstance()).code())
                         .as(api.name())
                         .isEqualTo(ErrorCode.FORBIDDEN);

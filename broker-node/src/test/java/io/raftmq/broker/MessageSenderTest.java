@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
@@ -267,7 +268,7 @@ class MessageSenderTest {
                         : method.invoke(api, arguments));
     }
 
-    private <T> CompletableFuture<?> produce(BrokerApi api, Caller caller, Request<T> request) {
+    private <T extends Message> CompletableFuture<?> produce(BrokerApi api, Caller caller, Request<T> request) {
         batches.incrementAndGet();
         // An election on an overloaded machine may take longer than a send waits for it.
         Request<T> patient = request.withTimeout(Duration.ofSeconds(60));

@@ -190,7 +190,7 @@ class RefusalsTest {
                 ApiKey.PRODUCE, ProduceRequest.newBuilder().setTopicUid(uid).build(), payload));
     }
 
-    private static void refused(ApiKey api, MessageLite request, ErrorCode code) throws Exception {
+    private static void refused(ApiKey<?, ?> api, MessageLite request, ErrorCode code) throws Exception {
         WireProbe.Reply reply = node.ask(api, request);
         assertThat(SingleNode.code(reply)).isEqualTo(code);
         assertThat(reply.failure().getMessage()).isNotBlank();

@@ -66,7 +66,7 @@ final class SingleNode implements AutoCloseable {
         return createTopic(name, TopicSettings.getDefaultInstance());
     }
 
-    WireProbe.Reply ask(ApiKey api, MessageLite header) throws IOException {
+    WireProbe.Reply ask(ApiKey<?, ?> api, MessageLite header) throws IOException {
         return probe.ask(api, header);
     }
 

@@ -99,7 +99,7 @@ class StandaloneTest {
     }
 
     /** Asks again until the partition has its leader. */
-    private static WireProbe.Reply whoeverLeads(WireProbe probe, ApiKey api, MessageLite request, byte[] payload)
+    private static WireProbe.Reply whoeverLeads(WireProbe probe, ApiKey<?, ?> api, MessageLite request, byte[] payload)
             throws Exception {
         WireProbe.Reply[] reply = new WireProbe.Reply[1];
         Nodes.await("the partition has a leader", () -> {

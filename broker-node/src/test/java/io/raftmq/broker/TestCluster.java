@@ -131,14 +131,14 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Asks the running node with the lowest id. */
-    WireProbe.Reply ask(ApiKey api, MessageLite request) throws IOException {
+    WireProbe.Reply ask(ApiKey<?, ?> api, MessageLite request) throws IOException {
         try (WireProbe probe = new WireProbe(nodes.values().iterator().next().clientPort())) {
             return probe.ask(api, request);
         }
     }
 
     /** Asks again while the answer is that it may be asked again, as when no node leads the metadata group. */
-    WireProbe.Reply askUntilDecided(ApiKey api, MessageLite request) throws Exception {
+    WireProbe.Reply askUntilDecided(ApiKey<?, ?> api, MessageLite request) throws Exception {
         WireProbe.Reply[] reply = new WireProbe.Reply[1];
         Nodes.await(api + " decided", () -> {
             reply[0] = ask(api, request);

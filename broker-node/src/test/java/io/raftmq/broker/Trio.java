@@ -179,7 +179,7 @@ final class Trio implements AutoCloseable {
 
     /** Asks the partition's leader until the answer is good. */
     WireProbe.Reply askLeader(
-            long uid, ApiKey api, MessageLite request, byte[] payload, Predicate<WireProbe.Reply> good)
+            long uid, ApiKey<?, ?> api, MessageLite request, byte[] payload, Predicate<WireProbe.Reply> good)
             throws Exception {
         WireProbe.Reply[] reply = new WireProbe.Reply[1];
         Nodes.await(api + " answered", () -> {

@@ -79,11 +79,11 @@ public final class WireProbe implements AutoCloseable {
         }
     }
 
-    public Reply ask(ApiKey api, MessageLite header) throws IOException {
+    public Reply ask(ApiKey<?, ?> api, MessageLite header) throws IOException {
         return ask(api, header, new byte[0]);
     }
 
-    public Reply ask(ApiKey api, MessageLite header, byte[] payload) throws IOException {
+    public Reply ask(ApiKey<?, ?> api, MessageLite header, byte[] payload) throws IOException {
         int id = ++correlation;
         send(frame(api.id(), 0, id, header.toByteArray(), payload));
         Reply reply = read();

@@ -9,7 +9,7 @@ import io.raftmq.meta.model.User;
  *
  * @param isNode whether he holds the cluster's key
  * @param isAdministrator whether he may do everything that is not between nodes alone
- * @param isObserver whether the user may make every {@link Observation}
+ * @param isObserver whether the user may make every request that only returns figures and names
  */
 public record Rights(
         String user,

@@ -1,5 +1,6 @@
 package io.raftmq.broker.api;
 
+import com.google.protobuf.Message;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ public interface BrokerApi {
      *
      * @return completed on the caller's event loop; fails with {@link CallFailedException}
      */
-    <T> CompletableFuture<Response<T>> call(Caller caller, Request<T> request);
+    <T extends Message> CompletableFuture<Response<T>> call(Caller caller, Request<T> request);
 
     /** The id of the node that leads a partition as far as this node knows; -1 if it knows none. */
     int leaderOf(long topicUid, int partition);

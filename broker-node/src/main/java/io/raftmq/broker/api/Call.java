@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public interface Call {
     /** The API, or null if this build does not know it. */
     @Nullable
-    ApiKey api();
+    ApiKey<?, ?> api();
 
     /** The API's number on the wire, known to this build or not. */
     int apiId();

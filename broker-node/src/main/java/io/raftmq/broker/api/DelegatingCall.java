@@ -26,7 +26,7 @@ public abstract class DelegatingCall implements Call {
     }
 
     @Override
-    public @Nullable ApiKey api() {
+    public @Nullable ApiKey<?, ?> api() {
         return call.api();
     }
 

@@ -100,15 +100,7 @@ public final class ClusterEntry {
                 .build();
         Map<Integer, CompletableFuture<InquireResponse>> asked = new HashMap<>();
         for (NodeEndpoint node : config.otherInitialNodes()) {
-            asked.put(
-                    node.id(),
-                    links.call(
-                            node.host(),
-                            node.clientPort(),
-                            ApiKey.INQUIRE,
-                            question,
-                            InquireResponse.parser(),
-                            ANSWER_TIMEOUT));
+            asked.put(node.id(), links.call(node.host(), node.clientPort(), ApiKey.INQUIRE, question, ANSWER_TIMEOUT));
         }
         lastAnswers.clear();
         refusal = "";
@@ -171,8 +163,7 @@ public final class ClusterEntry {
     }
 
     private RegisterNodeResponse register(String host, int port) {
-        return links.call(
-                        host, port, ApiKey.REGISTER_NODE, registration, RegisterNodeResponse.parser(), REGISTER_TIMEOUT)
+        return links.call(host, port, ApiKey.REGISTER_NODE, registration, REGISTER_TIMEOUT)
                 .join();
     }
 

@@ -3,6 +3,7 @@ package io.raftmq.broker.cluster;
 import com.google.protobuf.Message;
 import io.raftmq.broker.config.NodeEndpoint;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.meta.model.Endpoint;
@@ -53,20 +54,23 @@ public final class MetadataForwarder {
      * Asks the metadata group. The future may complete on an event loop or on the metadata loop: continue elsewhere with
      * anything long.
      */
-    public CompletableFuture<Message> call(MetaApi<?, ?> api, Message request) {
+    public <Q extends Message, T extends Message> CompletableFuture<T> call(ApiKey<Q, T> api, Q request) {
         return call(api, request, timeout);
     }
 
-    /** As {@link #call(MetaApi, Message)}, with another bound of the wait. */
-    public CompletableFuture<Message> call(MetaApi<?, ?> api, Message request, Duration atMost) {
-        Question question = new Question(api, request, System.nanoTime() + atMost.toNanos(), new CompletableFuture<>());
+    /** As {@link #call(ApiKey, Message)}, with another bound of the wait. */
+    public <Q extends Message, T extends Message> CompletableFuture<T> call(
+            ApiKey<Q, T> api, Q request, Duration atMost) {
+        Question<Q, T> question =
+                new Question<>(api, request, System.nanoTime() + atMost.toNanos(), new CompletableFuture<>());
         attempt(question);
         return question.result;
     }
 
     /** Asks the metadata group's replica on this node alone: what another node forwarded is not forwarded again. */
-    public CompletableFuture<Message> callHere(MetaApi<?, ?> api, Message request) {
-        return meta.submit(api.key(), request);
+    @SuppressWarnings("unchecked") // the rule for an API responds with its response type
+    public <Q extends Message, T extends Message> CompletableFuture<T> callHere(ApiKey<Q, T> api, Q request) {
+        return (CompletableFuture<T>) meta.submit(api, request);
     }
 
     /** The wire's failure for what a call failed with. */
@@ -75,9 +79,10 @@ public final class MetadataForwarder {
     }
 
     /** A request on its way to whoever leads. */
-    private record Question(MetaApi<?, ?> api, Message request, long deadline, CompletableFuture<Message> result) {}
+    private record Question<Q extends Message, T extends Message>(
+            ApiKey<Q, T> api, Q request, long deadline, CompletableFuture<T> result) {}
 
-    private void attempt(Question question) {
+    private <Q extends Message, T extends Message> void attempt(Question<Q, T> question) {
         once(question).whenComplete((answer, thrown) -> {
             if (thrown == null) {
                 question.result.complete(answer);
@@ -91,9 +96,9 @@ public final class MetadataForwarder {
         });
     }
 
-    private CompletableFuture<? extends Message> once(Question question) {
+    private <Q extends Message, T extends Message> CompletableFuture<T> once(Question<Q, T> question) {
         if (meta.isLeader()) {
-            return meta.submit(question.api.key(), question.request);
+            return callHere(question.api, question.request);
         }
         int leader = meta.leaderNode();
         Optional<Endpoint> endpoint = meta.image()
@@ -105,12 +110,11 @@ public final class MetadataForwarder {
             return CompletableFuture.failedFuture(
                     new MetaException(ErrorCode.NOT_META_LEADER, "the metadata group has no known leader"));
         }
-        CompletableFuture<? extends Message> answer = links.call(
+        CompletableFuture<T> answer = links.call(
                 endpoint.get().host(),
                 endpoint.get().port(),
-                question.api.key(),
+                question.api,
                 question.request,
-                question.api.response(),
                 Duration.ofNanos(Math.max(1, question.deadline - System.nanoTime())));
         giveUpOnceDeposed(leader, answer);
         return answer;

@@ -1,12 +1,12 @@
 package io.raftmq.broker.cluster;
 
 import io.raftmq.broker.api.Failures;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DamagedReplica;
 import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
-import io.raftmq.client.wire.proto.NodeHeartbeatResponse;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
 import io.raftmq.client.wire.proto.ReplicaSize;
@@ -104,11 +104,11 @@ public final class NodeAgent {
     }
 
     private void register() {
-        gateway.call(MetaApi.REGISTER_NODE, registration)
+        gateway.call(ApiKey.REGISTER_NODE, registration)
                 .whenCompleteAsync(
                         (answer, thrown) -> {
                             if (thrown == null) {
-                                registered((RegisterNodeResponse) answer);
+                                registered(answer);
                             } else {
                                 notRegistered(gateway.failure(thrown));
                             }
@@ -158,11 +158,11 @@ public final class NodeAgent {
                 .setRaft(registration.getNode().getRaft())
                 .addAllListeners(registration.getNode().getListenersList())
                 .build();
-        gateway.call(MetaApi.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)
+        gateway.call(ApiKey.NODE_HEARTBEAT, beat, HEARTBEAT_TIMEOUT)
                 .whenCompleteAsync(
                         (answer, thrown) -> {
-                            if (answer instanceof NodeHeartbeatResponse response) {
-                                tooLarge.accept(response.getTooLargeList());
+                            if (thrown == null) {
+                                tooLarge.accept(answer.getTooLargeList());
                             }
                             Failure failure =
                                     thrown == null ? Failures.of(ErrorCode.INTERNAL, "") : gateway.failure(thrown);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.cluster;
 
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.PartitionReport;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
 import io.raftmq.store.GroupId;
@@ -76,7 +77,7 @@ public final class PartitionReports {
                 .setEpoch(epoch.getAsLong())
                 .addAllReports(batch)
                 .build();
-        gateway.call(MetaApi.REPORT_PARTITIONS, request).whenComplete((answer, thrown) -> {
+        gateway.call(ApiKey.REPORT_PARTITIONS, request).whenComplete((answer, thrown) -> {
             if (timer.isShutdown()) {
                 return;
             }

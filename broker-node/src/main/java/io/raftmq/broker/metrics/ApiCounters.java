@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Request times and errors by API. Thread-safe. */
 public final class ApiCounters {
-    private final Map<ApiKey, Api> apis = new ConcurrentHashMap<>();
+    private final Map<ApiKey<?, ?>, Api> apis = new ConcurrentHashMap<>();
 
     /** @param durations of all requests, failed or not */
     public record Api(Durations durations, Map<ErrorCode, LongAdder> errors) {}
 
     /** @param error null if the request succeeded */
-    public void finished(ApiKey key, long nanos, @Nullable ErrorCode error) {
+    public void finished(ApiKey<?, ?> key, long nanos, @Nullable ErrorCode error) {
         Api api = apis.get(key);
         if (api == null) {
             api = apis.computeIfAbsent(key, absent -> new Api(new Durations(), new ConcurrentHashMap<>()));
@@ -29,7 +29,7 @@ public final class ApiCounters {
     }
 
     /** The APIs that have been called. */
-    public Map<ApiKey, Api> apis() {
+    public Map<ApiKey<?, ?>, Api> apis() {
         return Collections.unmodifiableMap(apis);
     }
 }

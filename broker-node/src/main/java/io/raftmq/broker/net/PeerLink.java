@@ -107,13 +107,13 @@ final class PeerLink {
     }
 
     /** Sends a request; fails with {@link PeerFailureException}. Completed on the link's event loop. */
-    <T> CompletableFuture<T> call(ApiKey api, MessageLite header, Parser<T> answer, Duration timeout) {
+    <T> CompletableFuture<T> call(ApiKey<?, ?> api, MessageLite header, Parser<T> answer, Duration timeout) {
         return submit(new Pending<>(api, header, null, frame -> frame.header(answer)), timeout);
     }
 
     /** As {@link #call}, with a payload in both directions. */
     <T> CompletableFuture<Response<T>> exchange(
-            ApiKey api, MessageLite header, ByteBuffer payload, Parser<T> answer, Duration timeout) {
+            ApiKey<?, ?> api, MessageLite header, ByteBuffer payload, Parser<T> answer, Duration timeout) {
         return submit(
                 new Pending<>(
                         api, header, payload, frame -> new Response<>(frame.header(answer), frame.payloadToKeep())),
@@ -275,7 +275,7 @@ final class PeerLink {
     /** A request that waits for its answer, or for a connection. */
     private static final class Pending<T> {
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private final ApiKey api;
+        private final ApiKey<?, ?> api;
         private final MessageLite header;
         private final @Nullable ByteBuffer payload;
         private final Function<InboundFrame, T> parser;
@@ -284,7 +284,7 @@ final class PeerLink {
 
         private int correlation;
 
-        Pending(ApiKey api, MessageLite header, @Nullable ByteBuffer payload, Function<InboundFrame, T> parser) {
+        Pending(ApiKey<?, ?> api, MessageLite header, @Nullable ByteBuffer payload, Function<InboundFrame, T> parser) {
             this.api = api;
             this.header = header;
             this.payload = payload;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.net;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.client.wire.proto.HandshakeRequest;
 import io.raftmq.store.EventLoops;
 import java.net.InetSocketAddress;
@@ -63,9 +63,9 @@ public final class PeerLinks implements AutoCloseable {
      * @return its answer, completed on an event loop: continue elsewhere with anything long; or a {@link
      *     PeerFailureException}, at the latest after {@code timeout}
      */
-    public <T> CompletableFuture<T> call(
-            String host, int port, ApiKey api, MessageLite header, Parser<T> answer, Duration timeout) {
-        return link(host, port, 0).call(api, header, answer, timeout);
+    public <Q extends Message, T extends Message> CompletableFuture<T> call(
+            String host, int port, ApiKey<Q, T> api, Q header, Duration timeout) {
+        return link(host, port, 0).call(api, header, api.response(), timeout);
     }
 
     /**
@@ -73,16 +73,21 @@ public final class PeerLinks implements AutoCloseable {
      *
      * @param link which of the connections to that node to use, from 1; requests on one connection arrive in order
      */
-    public <T> CompletableFuture<Response<T>> exchange(
+    public <Q extends Message, T extends Message> CompletableFuture<Response<T>> exchange(
+            String host, int port, int link, ApiKey<Q, T> api, Q header, ByteBuffer payload, Duration timeout) {
+        return link(host, port, link).exchange(api, header, payload, api.response(), timeout);
+    }
+
+    /** As {@link #exchange} for FORWARD, whose response is that of the request inside. */
+    public <T extends Message> CompletableFuture<Response<T>> forward(
             String host,
             int port,
             int link,
-            ApiKey api,
-            MessageLite header,
+            ApiKey<?, T> inner,
+            ForwardRequest header,
             ByteBuffer payload,
-            Parser<T> answer,
             Duration timeout) {
-        return link(host, port, link).exchange(api, header, payload, answer, timeout);
+        return link(host, port, link).exchange(ApiKey.FORWARD, header, payload, inner.response(), timeout);
     }
 
     private PeerLink link(String host, int port, int number) {

@@ -42,7 +42,7 @@ final class WireCall implements Call {
     }
 
     @Override
-    public @Nullable ApiKey api() {
+    public @Nullable ApiKey<?, ?> api() {
         return frame.api();
     }
 
@@ -128,7 +128,7 @@ final class WireCall implements Call {
     }
 
     private void count(@Nullable ErrorCode error) {
-        ApiKey api = api();
+        ApiKey<?, ?> api = api();
         if (api != null) {
             counters.finished(api, System.nanoTime() - arrivedNanos, error);
         }
@@ -144,7 +144,7 @@ final class WireCall implements Call {
 
     @Override
     public String toString() {
-        ApiKey api = api();
+        ApiKey<?, ?> api = api();
         return (api == null ? "api " + apiId() : api.name()) + " from " + connection;
     }
 }

@@ -1,50 +1,30 @@
 package io.raftmq.broker.request;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.raftmq.broker.api.Call;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
-import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
-import io.raftmq.client.wire.proto.CancelTimerRequest;
-import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
-import io.raftmq.client.wire.proto.CheckTransactionsRequest;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
-import io.raftmq.client.wire.proto.DescribeGroupRequest;
-import io.raftmq.client.wire.proto.EndTransactionRequest;
-import io.raftmq.client.wire.proto.FetchOffsetRequest;
-import io.raftmq.client.wire.proto.FetchRequest;
-import io.raftmq.client.wire.proto.FindMessagesRequest;
-import io.raftmq.client.wire.proto.GroupLedgerRequest;
 import io.raftmq.client.wire.proto.ListDeadLettersRequest;
-import io.raftmq.client.wire.proto.ListOffsetsRequest;
-import io.raftmq.client.wire.proto.ListProducersRequest;
-import io.raftmq.client.wire.proto.ListRefusalsRequest;
-import io.raftmq.client.wire.proto.ListTimersRequest;
-import io.raftmq.client.wire.proto.ListTransactionsRequest;
-import io.raftmq.client.wire.proto.ProduceRequest;
-import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.RedeliverRequest;
-import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
-import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
-import io.raftmq.client.wire.proto.TraceMessageRequest;
-import io.raftmq.client.wire.proto.UnsubscribeRequest;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What each API requires of its caller; a test fails for an API without a rule. Observers also pass for an {@code Observation}. */
+/** What each API requires of its caller; a test fails for an API without a rule. Observers also pass for an observation. */
 final class ApiRules {
     /** Who may ask at all. */
     enum Who {
@@ -69,7 +49,7 @@ final class ApiRules {
         }
     }
 
-    private static final Map<ApiKey, Rule<?>> RULES = new EnumMap<>(ApiKey.class);
+    private static final Map<ApiKey<?, ?>, Rule<?>> RULES = new HashMap<>();
 
     static {
         rule(Who.ANYBODY, ApiKey.HANDSHAKE, ApiKey.PING, ApiKey.AUTHENTICATE);
@@ -118,149 +98,90 @@ final class ApiRules {
                 ApiKey.RESTORE_PREPARE,
                 ApiKey.RESTORE_REPLICA);
         rule(Who.KNOWN_ADMINISTRATOR, ApiKey.ALTER_USER, ApiKey.LIST_USERS, ApiKey.BACKUP_USERS);
-        rule(
-                Who.NODE,
-                ApiKey.INQUIRE,
-                ApiKey.REGISTER_NODE,
-                ApiKey.NODE_HEARTBEAT,
-                ApiKey.REPORT_PARTITIONS,
-                ApiKey.FORWARD,
-                ApiKey.GATEWAY,
-                ApiKey.DISK_STATUS,
-                ApiKey.RECOVER);
+        ApiKey.values().stream().filter(ApiKey::isBetweenNodes).forEach(api -> rule(Who.NODE, api));
     }
 
     private ApiRules() {}
 
     /** Null only for an api that was added without one. */
-    static @Nullable Rule<?> of(ApiKey api) {
+    static @Nullable Rule<?> of(ApiKey<?, ?> api) {
         return RULES.get(api);
     }
 
     private static void sending() {
-        rule(ApiKey.PRODUCE, ProduceRequest.parser(), (q, asked) -> asked.toSendTo(q.getTopicUid()));
-        rule(ApiKey.END_TRANSACTION, EndTransactionRequest.parser(), (q, asked) -> {
+        rule(ApiKey.PRODUCE, (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.END_TRANSACTION, (q, asked) -> {
             asked.toSendTo(q.getTopicUid());
             if (q.getOperator()) {
                 asked.toAdminister("END_TRANSACTION as an operator");
             }
         });
-        rule(
-                ApiKey.CHECK_TRANSACTIONS,
-                CheckTransactionsRequest.parser(),
-                (q, asked) -> asked.toSendTo(q.getTopicUid()));
-        rule(ApiKey.LIST_TRANSACTIONS, ListTransactionsRequest.parser(), (q, asked) -> asked.toSendTo(q.getTopicUid()));
-        rule(ApiKey.CANCEL_TIMER, CancelTimerRequest.parser(), (q, asked) -> asked.toSendTo(q.getTopicUid()));
-        rule(ApiKey.LIST_TIMERS, ListTimersRequest.parser(), (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.CHECK_TRANSACTIONS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.LIST_TRANSACTIONS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.CANCEL_TIMER, (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.LIST_TIMERS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
     }
 
     private static void reading() {
-        rule(ApiKey.FETCH, FetchRequest.parser(), (q, asked) -> {
+        rule(ApiKey.FETCH, (q, asked) -> {
             asked.toRead(q.getTopicUid(), q.getDeadLettersOf());
             if (q.hasFence()) {
                 asked.toBe(q.getFence().getGroup());
             }
         });
-        rule(
-                ApiKey.LIST_OFFSETS,
-                ListOffsetsRequest.parser(),
-                (q, asked) -> asked.toRead(q.getTopicUid(), q.getDeadLettersOf()));
-        rule(ApiKey.FIND_MESSAGES, FindMessagesRequest.parser(), (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
-        rule(ApiKey.TRACE_MESSAGE, TraceMessageRequest.parser(), (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
-        rule(ApiKey.LIST_PRODUCERS, ListProducersRequest.parser(), (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
+        rule(ApiKey.LIST_OFFSETS, (q, asked) -> asked.toRead(q.getTopicUid(), q.getDeadLettersOf()));
+        rule(ApiKey.FIND_MESSAGES, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
+        rule(ApiKey.TRACE_MESSAGE, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
+        rule(ApiKey.LIST_PRODUCERS, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
     }
 
     private static void consuming() {
-        rule(ApiKey.SUBSCRIBE, SubscribeRequest.parser(), (q, asked) -> {
+        rule(ApiKey.SUBSCRIBE, (q, asked) -> {
             asked.toBe(q.getGroup());
             q.getSubscriptionsList().stream().map(Subscription::getTopic).forEach(asked::toReceiveFrom);
         });
-        rule(ApiKey.REGISTER_CLASSIC_GROUP, RegisterClassicGroupRequest.parser(), (q, asked) -> {
+        rule(ApiKey.REGISTER_CLASSIC_GROUP, (q, asked) -> {
             asked.toBe(q.getGroup());
             q.getSubscriptionsList().forEach(subscription -> asked.toReceiveFrom(subscription.getTopic()));
             q.getMembers().getFiltersList().forEach(filter -> asked.toReceiveFrom(filter.getTopic()));
         });
-        group(
-                ApiKey.CLASSIC_QUEUE,
-                ClassicQueueRequest.parser(),
-                ClassicQueueRequest::getTopicUid,
-                ClassicQueueRequest::getGroup);
-        rule(ApiKey.UNSUBSCRIBE, UnsubscribeRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
-        rule(ApiKey.LIST_REFUSALS, ListRefusalsRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
-        rule(ApiKey.DESCRIBE_GROUP, DescribeGroupRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
-        rule(ApiKey.AWAIT_ASSIGNMENT, AwaitAssignmentRequest.parser(), (q, asked) -> asked.toBe(q.getGroup()));
-        group(
-                ApiKey.ADD_DEAD_LETTER,
-                AddDeadLetterRequest.parser(),
-                AddDeadLetterRequest::getTopicUid,
-                AddDeadLetterRequest::getGroup);
-        group(ApiKey.ACQUIRE, AcquireRequest.parser(), AcquireRequest::getTopicUid, AcquireRequest::getGroup);
-        group(
-                ApiKey.COMMIT_OFFSET,
-                CommitOffsetRequest.parser(),
-                CommitOffsetRequest::getTopicUid,
-                CommitOffsetRequest::getGroup);
-        rule(
-                ApiKey.GROUP_LEDGER,
-                GroupLedgerRequest.parser(),
-                (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
-        rule(
-                ApiKey.FETCH_OFFSET,
-                FetchOffsetRequest.parser(),
-                (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
-        group(
-                ApiKey.RESET_OFFSET,
-                ResetOffsetRequest.parser(),
-                ResetOffsetRequest::getTopicUid,
-                ResetOffsetRequest::getGroup);
-        rule(
-                ApiKey.RECEIVE,
-                ReceiveRequest.parser(),
-                (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
-        rule(
-                ApiKey.ACK,
-                AckRequest.parser(),
-                (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        group(ApiKey.CLASSIC_QUEUE, ClassicQueueRequest::getTopicUid, ClassicQueueRequest::getGroup);
+        rule(ApiKey.UNSUBSCRIBE, (q, asked) -> asked.toBe(q.getGroup()));
+        rule(ApiKey.LIST_REFUSALS, (q, asked) -> asked.toBe(q.getGroup()));
+        rule(ApiKey.DESCRIBE_GROUP, (q, asked) -> asked.toBe(q.getGroup()));
+        rule(ApiKey.AWAIT_ASSIGNMENT, (q, asked) -> asked.toBe(q.getGroup()));
+        group(ApiKey.ADD_DEAD_LETTER, AddDeadLetterRequest::getTopicUid, AddDeadLetterRequest::getGroup);
+        group(ApiKey.ACQUIRE, AcquireRequest::getTopicUid, AcquireRequest::getGroup);
+        group(ApiKey.COMMIT_OFFSET, CommitOffsetRequest::getTopicUid, CommitOffsetRequest::getGroup);
+        rule(ApiKey.GROUP_LEDGER, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        rule(ApiKey.FETCH_OFFSET, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        group(ApiKey.RESET_OFFSET, ResetOffsetRequest::getTopicUid, ResetOffsetRequest::getGroup);
+        rule(ApiKey.RECEIVE, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        rule(ApiKey.ACK, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
         rule(
                 ApiKey.CHANGE_INVISIBLE,
-                ChangeInvisibleRequest.parser(),
                 (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
-        group(
-                ApiKey.LIST_DEAD_LETTERS,
-                ListDeadLettersRequest.parser(),
-                ListDeadLettersRequest::getTopicUid,
-                ListDeadLettersRequest::getGroup);
-        for (ApiKey taking : new ApiKey[] {ApiKey.RESEND_DEAD_LETTERS, ApiKey.DELETE_DEAD_LETTERS}) {
-            group(
-                    taking,
-                    TakeDeadLettersRequest.parser(),
-                    TakeDeadLettersRequest::getTopicUid,
-                    TakeDeadLettersRequest::getGroup);
+        group(ApiKey.LIST_DEAD_LETTERS, ListDeadLettersRequest::getTopicUid, ListDeadLettersRequest::getGroup);
+        for (var taking : List.of(ApiKey.RESEND_DEAD_LETTERS, ApiKey.DELETE_DEAD_LETTERS)) {
+            group(taking, TakeDeadLettersRequest::getTopicUid, TakeDeadLettersRequest::getGroup);
         }
-        group(ApiKey.REDELIVER, RedeliverRequest.parser(), RedeliverRequest::getTopicUid, RedeliverRequest::getGroup);
-        group(ApiKey.CLAIM, ClaimRequest.parser(), ClaimRequest::getTopicUid, ClaimRequest::getGroup);
-        group(
-                ApiKey.SETTLE_CLAIM,
-                SettleClaimRequest.parser(),
-                SettleClaimRequest::getTopicUid,
-                SettleClaimRequest::getGroup);
-        group(
-                ApiKey.CLAIM_BATCH,
-                ClaimBatchRequest.parser(),
-                ClaimBatchRequest::getTopicUid,
-                ClaimBatchRequest::getGroup);
+        group(ApiKey.REDELIVER, RedeliverRequest::getTopicUid, RedeliverRequest::getGroup);
+        group(ApiKey.CLAIM, ClaimRequest::getTopicUid, ClaimRequest::getGroup);
+        group(ApiKey.SETTLE_CLAIM, SettleClaimRequest::getTopicUid, SettleClaimRequest::getGroup);
+        group(ApiKey.CLAIM_BATCH, ClaimBatchRequest::getTopicUid, ClaimBatchRequest::getGroup);
     }
 
-    private static <Q> void group(ApiKey api, Parser<Q> header, ToLongFunction<Q> topicUid, Function<Q, String> group) {
-        rule(api, header, (q, asked) -> asked.toConsume(topicUid.applyAsLong(q), group.apply(q), ""));
+    private static <Q extends Message> void group(
+            ApiKey<Q, ?> api, ToLongFunction<Q> topicUid, Function<Q, String> group) {
+        rule(api, (q, asked) -> asked.toConsume(topicUid.applyAsLong(q), group.apply(q), ""));
     }
 
-    private static <Q> void rule(ApiKey api, Parser<Q> header, BiConsumer<Q, Authorizer> needs) {
-        RULES.put(api, new Rule<>(Who.USER, header, needs));
+    private static <Q extends Message> void rule(ApiKey<Q, ?> api, BiConsumer<Q, Authorizer> needs) {
+        RULES.put(api, new Rule<>(Who.USER, api.request(), needs));
     }
 
-    private static void rule(Who who, ApiKey... apis) {
-        for (ApiKey api : apis) {
+    private static void rule(Who who, ApiKey<?, ?>... apis) {
+        for (ApiKey<?, ?> api : apis) {
             RULES.put(api, new Rule<>(who, null, null));
         }
     }

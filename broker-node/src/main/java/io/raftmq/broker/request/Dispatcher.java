@@ -7,12 +7,13 @@ import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.broker.request.audit.AuditLog;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import java.net.InetAddress;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +67,7 @@ public final class Dispatcher implements RequestHandler {
 
     @Override
     public void handle(Call call) {
-        ApiKey api = call.api();
+        ApiKey<?, ?> api = call.api();
         if (api == null) {
             call.fail(
                     ErrorCode.UNKNOWN_API,
@@ -85,7 +86,7 @@ public final class Dispatcher implements RequestHandler {
                     RETRY_UNKNOWN_ADDRESS_MS));
             return;
         }
-        ApiHandler handler = table.handler(api);
+        Consumer<Call> handler = table.handler(api);
         if (handler == null) {
             call.fail(Failures.of(ErrorCode.NOT_READY, "the node is starting or stopping", RETRY_NOT_READY_MS));
             return;
@@ -98,15 +99,15 @@ public final class Dispatcher implements RequestHandler {
                         call,
                         () -> attempt(api, call, () -> {
                             guard.check(api, call);
-                            handler.handle(audited(api, call));
+                            handler.accept(audited(api, call));
                         }));
             } else {
-                handler.handle(audited(api, call));
+                handler.accept(audited(api, call));
             }
         });
     }
 
-    private Call audited(ApiKey api, Call call) {
+    private Call audited(ApiKey<?, ?> api, Call call) {
         AuditLog log = audit;
         return log == null || isPassedOn(call.caller()) ? call : log.watch(api, call);
     }
@@ -120,7 +121,7 @@ public final class Dispatcher implements RequestHandler {
         return user == null ? isNode.test(caller.address()) : user.isNode();
     }
 
-    private void attempt(ApiKey api, Call call, Runnable work) {
+    private void attempt(ApiKey<?, ?> api, Call call, Runnable work) {
         try {
             work.run();
         } catch (MalformedException e) {

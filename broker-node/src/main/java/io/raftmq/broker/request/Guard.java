@@ -1,7 +1,6 @@
 package io.raftmq.broker.request;
 
 import io.raftmq.broker.access.Access;
-import io.raftmq.broker.access.Observation;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.access.Session;
@@ -12,7 +11,6 @@ import io.raftmq.broker.request.ApiRules.Who;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.proto.ScrubRequest;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,7 @@ final class Guard {
      *
      * @throws InvalidRequestException UNAUTHENTICATED or FORBIDDEN; of the second the metadata leader may know better
      */
-    void check(ApiKey api, Call call) {
+    void check(ApiKey<?, ?> api, Call call) {
         Rule<?> rule = Objects.requireNonNull(ApiRules.of(api));
         if (rule.who() == Who.ANYBODY) {
             return;
@@ -65,7 +63,7 @@ final class Guard {
      * Whether that call, which {@link #check} let pass, must be checked once more when this node has caught up: one that just
      * started may take somebody for an administrator who is none any more, and what it passes on, others take for its own wish.
      */
-    boolean isToCatchUp(ApiKey api, Call call) {
+    boolean isToCatchUp(ApiKey<?, ?> api, Call call) {
         Who who = Objects.requireNonNull(ApiRules.of(api)).who();
         Principal asker = call.caller().session().principal();
         return (who == Who.ADMINISTRATOR || who == Who.KNOWN_ADMINISTRATOR) && asker != null && !asker.isNode();
@@ -75,7 +73,7 @@ final class Guard {
      * Runs {@code then} on the connection's event loop once this node knows what the metadata leader knows now; not for who
      * has left: if this node stood still, he may have asked another since, and changed his mind.
      */
-    void onceCaughtUp(ApiKey api, Call call, Runnable then) {
+    void onceCaughtUp(ApiKey<?, ?> api, Call call, Runnable then) {
         access.newest().whenComplete((image, thrown) -> {
             if (thrown == null) {
                 call.caller().later(0, () -> {
@@ -94,9 +92,9 @@ final class Guard {
         });
     }
 
-    private static void check(ApiKey api, Rule<?> rule, Call call, Authorizer asked) {
+    private static void check(ApiKey<?, ?> api, Rule<?> rule, Call call, Authorizer asked) {
         Rights rights = asked.rights();
-        if (rights.isObserver() && Observation.includes(api, () -> call.header(ScrubRequest.parser()))) {
+        if (rights.isObserver() && api.isObservation(() -> call.header(api.request()))) {
             return;
         }
         switch (rule.who()) {
@@ -123,7 +121,7 @@ final class Guard {
      * Answers a call that was found forbidden, unless the metadata leader knows better: a grant that another node has answered may not
      * have come here yet.
      */
-    void refuse(ApiKey api, Call call, InvalidRequestException refusal) {
+    void refuse(ApiKey<?, ?> api, Call call, InvalidRequestException refusal) {
         Principal who = call.caller().session().principal();
         access.newest().whenComplete((image, thrown) -> {
             if (thrown != null) {
@@ -144,7 +142,7 @@ final class Guard {
         });
     }
 
-    private static boolean isAllowed(ApiKey api, Call call, @Nullable Principal who, MetadataImage image) {
+    private static boolean isAllowed(ApiKey<?, ?> api, Call call, @Nullable Principal who, MetadataImage image) {
         Rights rights = who == null ? null : who.in(image);
         if (rights == null) {
             return false;
@@ -158,7 +156,7 @@ final class Guard {
     }
 
     /** A node that asks nobody cannot tell who is an administrator, nor whether another node has asked. */
-    private static void refuseUsersIfOff(ApiKey api, Rule<?> rule) {
+    private static void refuseUsersIfOff(ApiKey<?, ?> api, Rule<?> rule) {
         if (rule.who() == Who.KNOWN_ADMINISTRATOR) {
             throw new InvalidRequestException(
                     ErrorCode.FORBIDDEN,

@@ -5,16 +5,13 @@ import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.request.admin.AdminHandlers;
 import io.raftmq.broker.request.backup.BackupHandlers;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.common.PartitionServices;
 import io.raftmq.broker.request.consume.ConsumeHandlers;
 import io.raftmq.broker.request.metadata.MetadataHandlers;
 import io.raftmq.broker.request.produce.ProduceHandlers;
 import io.raftmq.broker.request.session.SessionHandlers;
-import io.raftmq.client.wire.ApiKey;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** Builds a node's table of request handlers from those of each package. */
@@ -23,23 +20,18 @@ public final class Handlers {
 
     /** What a node serves before it has joined a cluster. */
     public static ApiTable whileStarting(BrokerConfig config, Supplier<Identity> identity, Access access) {
-        Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
+        ApiTable table = new ApiTable();
         SessionHandlers.register(table, config, identity, access, () -> 0);
-        return ApiTable.of(table);
+        return table;
     }
 
     /**
      * What a running node serves: every API.
      *
-     * @param others the handlers that live outside this package tree
+     * @param table has the handlers that live outside this package tree, and gets all others
      */
     public static ApiTable serving(
-            NodeServices node,
-            Supplier<Identity> identity,
-            Access access,
-            BackupHandlers backup,
-            Map<ApiKey, ApiHandler> others) {
-        Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
+            NodeServices node, Supplier<Identity> identity, Access access, BackupHandlers backup, ApiTable table) {
         PartitionServices shared = PartitionServices.of(node);
         SessionHandlers.register(
                 table,
@@ -52,7 +44,6 @@ public final class Handlers {
         ConsumeHandlers.register(table, node, shared);
         AdminHandlers.register(table, node, shared);
         backup.register(table);
-        table.putAll(others);
-        return ApiTable.complete(table);
+        return table.requireComplete();
     }
 }

@@ -57,7 +57,7 @@ public final class NamedListener implements RequestHandler {
 
     @Override
     public void handle(Call call) {
-        ApiKey api = call.api();
+        ApiKey<?, ?> api = call.api();
         if (api != null && api.isBetweenNodes()) {
             call.fail(
                     ErrorCode.FORBIDDEN,

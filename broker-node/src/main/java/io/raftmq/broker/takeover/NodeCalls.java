@@ -1,5 +1,6 @@
 package io.raftmq.broker.takeover;
 
+import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
@@ -11,11 +12,9 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
-import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ProduceRequest;
-import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
@@ -43,8 +42,8 @@ final class NodeCalls {
         return node.api().image();
     }
 
-    <T> Response<T> call(Request<T> request) {
-        return await(node.callAsNode(loop, request.withTimeout(TIMEOUT).asRepeatable()));
+    <T extends Message> Response<T> call(Request<T> request) {
+        return await(node.callAsNode(loop, request.withTimeout(TIMEOUT)));
     }
 
     Response<FetchResponse> fetch(GroupId partition, String deadLettersOf, long offset, int maxBytes) {
@@ -55,20 +54,20 @@ final class NodeCalls {
                 .setOffset(offset)
                 .setMaxBytes(maxBytes)
                 .build();
-        return call(Request.of(ApiKey.FETCH, request, FetchResponse.parser()));
+        return call(Request.of(ApiKey.FETCH, request));
     }
 
     /** Appends to a group's retry or dead-letter topic, which is created if need be. */
     void append(String topicName, MessageRecord message) {
         if (image().topic(topicName).isEmpty()) {
-            call(Request.of(ApiKey.CREATE_TOPIC, Topics.groupTopic(topicName), CreateTopicResponse.parser()));
+            call(Request.of(ApiKey.CREATE_TOPIC, Topics.groupTopic(topicName)));
         }
         Topic topic = image().topic(topicName)
                 .orElseThrow(
                         () -> new CallFailedException(ErrorCode.NOT_READY, "topic " + topicName + " is being created"));
         ProduceRequest request =
                 ProduceRequest.newBuilder().setTopicUid(topic.uid()).build();
-        call(Request.of(ApiKey.PRODUCE, request, ProduceResponse.parser()).withPayload(Copies.batchOf(message)));
+        call(Request.of(ApiKey.PRODUCE, request).withPayload(Copies.batchOf(message)));
     }
 
     /** Runs on the loop of a partition that this node leads. */

@@ -109,8 +109,7 @@ final class Origins {
                 .setUniqueId(copy.uniqueId())
                 .setMaxMessages(MAX_MATCHES);
         while (true) {
-            Response<FindMessagesResponse> page =
-                    calls.call(Request.of(ApiKey.FIND_MESSAGES, request.build(), FindMessagesResponse.parser()));
+            Response<FindMessagesResponse> page = calls.call(Request.of(ApiKey.FIND_MESSAGES, request.build()));
             Optional<Origin> found = Copies.decode(page.header().getBatchesList(), page.payload()).stream()
                     .filter(stored -> isOriginal(partition, stored, copy))
                     .map(stored -> new Origin(partition, stored.offset(), true))
@@ -133,7 +132,6 @@ final class Origins {
                 .setPartition(partition.partition())
                 .setLatest(true)
                 .build();
-        return calls.call(Request.of(ApiKey.LIST_OFFSETS, request, ListOffsetsResponse.parser()))
-                .header();
+        return calls.call(Request.of(ApiKey.LIST_OFFSETS, request)).header();
     }
 }

@@ -17,7 +17,6 @@ import io.raftmq.client.wire.proto.AdoptRequest;
 import io.raftmq.client.wire.proto.AdoptResponse;
 import io.raftmq.client.wire.proto.DeadLetterInfo;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
-import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
@@ -56,7 +55,7 @@ final class Transfers {
             request.setTopicUid(origin.partition().topicUid())
                     .setPartition(origin.partition().partition())
                     .setOffset(origin.offset());
-            Request<AdoptResponse> adopt = Request.of(ApiKey.ADOPT, request.build(), AdoptResponse.parser());
+            Request<AdoptResponse> adopt = Request.of(ApiKey.ADOPT, request.build());
             calls.call(origin.stored() ? adopt : adopt.withPayload(Copies.batchOf(plain)));
         } catch (RuntimeException e) {
             if (Futures.code(e) != ErrorCode.MESSAGE_GONE) {
@@ -107,7 +106,7 @@ final class Transfers {
                     .setPartition(from.partition())
                     .addNumbers(letter.getNumber())
                     .build();
-            calls.call(Request.of(ApiKey.DELETE_DEAD_LETTERS, delete, TakeDeadLettersResponse.parser()));
+            calls.call(Request.of(ApiKey.DELETE_DEAD_LETTERS, delete));
         }
     }
 }

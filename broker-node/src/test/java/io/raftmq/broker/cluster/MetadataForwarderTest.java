@@ -38,7 +38,7 @@ class MetadataForwarderTest {
     private static final int FROZEN = 1;
     private static final int SELF = 2;
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Message REPORTS =
+    private static final ReportPartitionsRequest REPORTS =
             ReportPartitionsRequest.newBuilder().setNodeId(SELF).build();
 
     private final ServerSocket frozen = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
@@ -59,7 +59,7 @@ class MetadataForwarderTest {
 
     @Test
     void nothingWaitsForALeaderThatWasDeposed() throws IOException {
-        CompletableFuture<Message> answer = gateway(LONG).call(MetaApi.REPORT_PARTITIONS, REPORTS);
+        var answer = gateway(LONG).call(ApiKey.REPORT_PARTITIONS, REPORTS);
         try (Socket asked = frozen.accept()) {
             assertThat(asked.getInputStream().read()).isNotNegative();
             assertThat(answer).isNotDone();
@@ -72,7 +72,7 @@ class MetadataForwarderTest {
 
     @Test
     void itIsAskedAgainWhenTheConnectionOfTheOneAskedIsLost() throws IOException {
-        CompletableFuture<Message> answer = gateway(LONG).call(MetaApi.REPORT_PARTITIONS, REPORTS);
+        var answer = gateway(LONG).call(ApiKey.REPORT_PARTITIONS, REPORTS);
         try (Socket asked = frozen.accept()) {
             assertThat(asked.getInputStream().read()).isNotNegative();
         }
@@ -94,7 +94,7 @@ class MetadataForwarderTest {
                 PortTls.off(),
                 loops,
                 call -> call.fail(ErrorCode.UNAUTHENTICATED, "who are you?"))) {
-            assertThatThrownBy(gateway(strange.port(), LONG).call(MetaApi.REPORT_PARTITIONS, REPORTS)::join)
+            assertThatThrownBy(gateway(strange.port(), LONG).call(ApiKey.REPORT_PARTITIONS, REPORTS)::join)
                     .hasMessageContaining("who are you?");
         }
     }
@@ -128,7 +128,7 @@ class MetadataForwarderTest {
         }
 
         @Override
-        public CompletableFuture<Message> submit(ApiKey api, Message request) {
+        public <Q extends Message> CompletableFuture<Message> submit(ApiKey<Q, ?> api, Q request) {
             return CompletableFuture.completedFuture(ReportPartitionsResponse.getDefaultInstance());
         }
 

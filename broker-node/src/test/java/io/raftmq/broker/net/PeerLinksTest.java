@@ -53,7 +53,6 @@ class PeerLinksTest {
                 node.getLocalPort(),
                 ApiKey.PING,
                 PingRequest.getDefaultInstance(),
-                PingResponse.parser(),
                 Duration.ofMillis(200));
     }
 }

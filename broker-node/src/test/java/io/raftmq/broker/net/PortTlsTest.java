@@ -107,7 +107,6 @@ class PortTlsTest {
                         server.port(),
                         ApiKey.PING,
                         PingRequest.getDefaultInstance(),
-                        PingResponse.parser(),
                         Duration.ofMinutes(1))
                 .get();
     }

@@ -37,17 +37,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ApiRulesTest {
-    private static final Set<ApiKey> OPEN_TO_EACH_USER = Set.of(ApiKey.METADATA, ApiKey.INIT_PRODUCER);
+    private static final Set<ApiKey<?, ?>> OPEN_TO_EACH_USER = Set.of(ApiKey.METADATA, ApiKey.INIT_PRODUCER);
     private static final Pattern NAME_FIELD = Pattern.compile("(.+_)?(group|topic|topic_uid)s?|dead_letters_of");
 
     private static final Verifier ANY = new Verifier(ByteString.EMPTY, 0, ByteString.EMPTY, ByteString.EMPTY);
 
     @ParameterizedTest
-    @EnumSource(ApiKey.class)
-    void eachApiSaysWhatItNeeds(ApiKey api) {
+    @MethodSource("io.raftmq.client.wire.ApiKey#values")
+    void eachApiSaysWhatItNeeds(ApiKey<?, ?> api) {
         Rule<?> rule = ApiRules.of(api);
         assertThat(rule).as("%s has no rule in ApiRules: who may ask it?", api).isNotNull();
         assertThat(rule.who() == Who.NODE).as("%s is between nodes", api).isEqualTo(api.isBetweenNodes());
@@ -64,7 +64,7 @@ class ApiRulesTest {
         NameSet orders = new NameSet(List.of("orders"));
         Authorizer user = asked(orders, orders, orders);
         Set<String> unchecked = new TreeSet<>();
-        for (ApiKey api : ApiKey.values()) {
+        for (ApiKey<?, ?> api : ApiKey.values()) {
             Rule<?> rule = ApiRules.of(api);
             if (rule.header() == null) {
                 continue;
@@ -211,11 +211,11 @@ class ApiRulesTest {
         refused(ApiKey.END_TRANSACTION, end.toBuilder().setOperator(true).build(), sender, "--administrator");
     }
 
-    private static void allowed(ApiKey api, Object request, Authorizer asked) {
+    private static void allowed(ApiKey<?, ?> api, Object request, Authorizer asked) {
         assertThatCode(() -> needs(ApiRules.of(api), request, asked)).doesNotThrowAnyException();
     }
 
-    private static void refused(ApiKey api, Object request, Authorizer asked, String hint) {
+    private static void refused(ApiKey<?, ?> api, Object request, Authorizer asked, String hint) {
         assertThatThrownBy(() -> needs(ApiRules.of(api), request, asked)).hasMessageContaining(hint);
     }
 

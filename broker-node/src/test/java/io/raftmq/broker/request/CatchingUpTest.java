@@ -9,6 +9,7 @@ import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
@@ -21,7 +22,6 @@ import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.EventLoops;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,17 +47,15 @@ class CatchingUpTest {
 
     @BeforeEach
     void start() throws Exception {
-        ApiTable table = ApiTable.of(Map.of(
-                ApiKey.PING,
-                call -> { // a login, for short
+        ApiTable table = new ApiTable()
+                .put(ApiKey.PING, (call, request) -> { // a login, for short
                     call.caller().session().ended(new Principal("admin", ANY));
                     call.answer(PingResponse.getDefaultInstance());
-                },
-                ApiKey.ALTER_USER,
-                call -> {
+                })
+                .put(ApiKey.ALTER_USER, (call, request) -> {
                     done = true;
                     call.answer(PingResponse.getDefaultInstance());
-                }));
+                });
         Access access = new Access(Access.Mode.REQUIRE, null);
         access.serve(metadata());
         BrokerConfig.Net settings = new BrokerConfig.Net(64 << 10, 10, 10, Duration.ofMinutes(1), 16, 1 << 20, 4 << 20);

@@ -8,7 +8,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -18,8 +18,6 @@ import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,21 +36,20 @@ class DispatcherTest {
 
     @Test
     void turnsWhateverAHandlerDoesIntoATypedAnswer() throws Exception {
-        Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
-        table.put(ApiKey.PING, call -> {
-            call.header(PingRequest.parser());
+        ApiTable table = new ApiTable();
+        table.put(ApiKey.PING, (call, request) -> {
             call.answer(PingResponse.getDefaultInstance());
         });
-        table.put(ApiKey.FETCH, call -> {
+        table.put(ApiKey.FETCH, (call, request) -> {
             throw new MalformedException("not a fetch");
         });
-        table.put(ApiKey.ACK, call -> {
+        table.put(ApiKey.ACK, (call, request) -> {
             throw new InvalidRequestException(ErrorCode.INVALID_NAME, "no");
         });
-        table.put(ApiKey.PRODUCE, call -> {
+        table.put(ApiKey.PRODUCE, (call, request) -> {
             throw new IllegalStateException("planted");
         });
-        start(ApiTable.of(table), address -> true);
+        start(table, address -> true);
         try (WireProbe probe = new WireProbe(server.port())) {
             probe.ask(ApiKey.PING, PingRequest.getDefaultInstance()).as(PingResponse.parser());
             assertThat(ask(probe, ApiKey.FETCH)).isEqualTo(ErrorCode.MALFORMED);
@@ -72,7 +69,7 @@ class DispatcherTest {
     void takesApisBetweenNodesFromNodesOnly() throws Exception {
         start(everything(), address -> false);
         try (WireProbe probe = new WireProbe(server.port())) {
-            for (ApiKey api : ApiKey.values()) {
+            for (ApiKey<?, ?> api : ApiKey.values()) {
                 WireProbe.Reply reply = probe.ask(api, PingRequest.getDefaultInstance());
                 boolean ofUsers = api == ApiKey.ALTER_USER
                         || api == ApiKey.LIST_USERS
@@ -85,22 +82,23 @@ class DispatcherTest {
     @Test
     void aTableWithAHoleIsNotComplete() throws Exception {
         start(everything(), address -> true);
-        for (ApiKey missing : ApiKey.values()) {
-            Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
-            for (ApiKey api : ApiKey.values()) {
-                table.put(api, call -> {});
+        for (ApiKey<?, ?> missing : ApiKey.values()) {
+            ApiTable table = new ApiTable();
+            for (ApiKey<?, ?> api : ApiKey.values()) {
+                if (api != missing) {
+                    table.put(api, (call, request) -> {});
+                }
             }
-            table.remove(missing);
-            assertThatThrownBy(() -> ApiTable.complete(table)).hasMessageContaining(missing.name());
+            assertThatThrownBy(() -> table.requireComplete()).hasMessageContaining(missing.name());
         }
     }
 
     private static ApiTable everything() {
-        Map<ApiKey, ApiHandler> table = new EnumMap<>(ApiKey.class);
-        for (ApiKey api : ApiKey.values()) {
-            table.put(api, call -> call.answer(PingResponse.getDefaultInstance()));
+        ApiTable table = new ApiTable();
+        for (ApiKey<?, ?> api : ApiKey.values()) {
+            table.put(api, (call, request) -> call.answer(PingResponse.getDefaultInstance()));
         }
-        return ApiTable.complete(table);
+        return table.requireComplete();
     }
 
     private void start(ApiTable table, Predicate<InetAddress> isNode) throws Exception {
@@ -109,7 +107,7 @@ class DispatcherTest {
         server = new WireServer("127.0.0.1", 0, settings, PortTls.off(), loops, dispatcher);
     }
 
-    private static ErrorCode ask(WireProbe probe, ApiKey api) throws Exception {
+    private static ErrorCode ask(WireProbe probe, ApiKey<?, ?> api) throws Exception {
         return probe.ask(api, PingRequest.getDefaultInstance()).code();
     }
 }

@@ -10,7 +10,6 @@ import io.raftmq.client.net.Connections;
 import io.raftmq.client.net.Endpoint;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
-import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -70,7 +69,7 @@ final class DirectEnds implements AutoCloseable {
                 .build();
         long invoked = history.now();
         var unused = connections
-                .send(nodes.get(node), ApiKey.LIST_OFFSETS, request, ListOffsetsResponse.parser())
+                .send(nodes.get(node), ApiKey.LIST_OFFSETS, request)
                 .whenComplete((reply, failure) -> {
                     places.release();
                     long end = failure == null ? reply.header().getEndOffset() : EndAsked.NOT_TOLD;

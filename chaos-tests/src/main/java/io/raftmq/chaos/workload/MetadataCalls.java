@@ -16,7 +16,6 @@ import io.raftmq.client.routing.Routes;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
-import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,7 +57,7 @@ final class MetadataCalls implements AutoCloseable {
                 .build();
         return outcome(
                 FailureCode.STALE_SUBSCRIPTION,
-                () -> Blocking.await(cluster.call(ApiKey.SUBSCRIBE, request, SubscribeResponse.parser(), PATIENCE)));
+                () -> Blocking.await(cluster.call(ApiKey.SUBSCRIBE, request, PATIENCE)));
     }
 
     /** The group's revision; 0 if there is no such group. */

@@ -34,8 +34,7 @@ final class AuditLogCalls {
         do {
             page = metadata.call(
                     ApiKey.LIST_AUDIT,
-                    ListAuditRequest.newBuilder().setBeforeUs(beforeUs).build(),
-                    ListAuditResponse.parser());
+                    ListAuditRequest.newBuilder().setBeforeUs(beforeUs).build());
             missing.addAll(page.getMissingNodesList());
             for (AuditRecord change : page.getRecordsList()) {
                 entries.add(entry(change));

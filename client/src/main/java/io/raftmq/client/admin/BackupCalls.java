@@ -1,7 +1,6 @@
 package io.raftmq.client.admin;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.doctor.NodeFacts;
@@ -14,20 +13,15 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
-import io.raftmq.client.wire.proto.AlterUserResponse;
 import io.raftmq.client.wire.proto.BackupMetadataRequest;
 import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupPartitionResponse;
 import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
-import io.raftmq.client.wire.proto.DeleteTopicResponse;
 import io.raftmq.client.wire.proto.DescribeConfigRequest;
-import io.raftmq.client.wire.proto.DescribeConfigResponse;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
-import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.MetadataRequest;
-import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
@@ -91,7 +85,7 @@ public final class BackupCalls {
 
     /** The request names a topic, since one without would return all of them. */
     public List<NodeInfo> nodes() {
-        return call(ApiKey.METADATA, MetadataRequest.newBuilder().addTopics("-").build(), MetadataResponse.parser())
+        return call(ApiKey.METADATA, MetadataRequest.newBuilder().addTopics("-").build())
                 .getNodesList();
     }
 
@@ -105,27 +99,27 @@ public final class BackupCalls {
     }
 
     public RestoreMetadataResponse restore(RestoreMetadataRequest.Builder request) {
-        return call(ApiKey.RESTORE_METADATA, request.build(), RestoreMetadataResponse.parser());
+        return call(ApiKey.RESTORE_METADATA, request.build());
     }
 
     public void createUser(AlterUserRequest user) {
-        call(ApiKey.ALTER_USER, user, AlterUserResponse.parser());
+        call(ApiKey.ALTER_USER, user);
     }
 
     /** Sends the request to these nodes in parallel, and returns their responses in the same order. */
     public List<RestoreReplicaResponse> write(List<NodeInfo> nodes, RestoreReplicaRequest request) {
-        return callNodes(nodes, ApiKey.RESTORE_REPLICA, request, RestoreReplicaResponse.parser());
+        return callNodes(nodes, ApiKey.RESTORE_REPLICA, request);
     }
 
     /** As {@link #write}. */
     public List<RestorePrepareResponse> prepare(List<NodeInfo> nodes, RestorePartition request) {
-        return callNodes(nodes, ApiKey.RESTORE_PREPARE, request, RestorePrepareResponse.parser());
+        return callNodes(nodes, ApiKey.RESTORE_PREPARE, request);
     }
 
     /** Empty if the node is of 0.2.0. */
     public Optional<RestoreSurvey> survey(RestoreSurveyRequest request) {
         try {
-            return Optional.of(call(ApiKey.RESTORE_SURVEY, request, RestoreSurvey.parser()));
+            return Optional.of(call(ApiKey.RESTORE_SURVEY, request));
         } catch (RaftMqException e) {
             if (e.code() == FailureCode.UNKNOWN_API) {
                 return Optional.empty();
@@ -140,8 +134,7 @@ public final class BackupCalls {
                 DeleteTopicRequest.newBuilder()
                         .setName(topic.getName())
                         .setUid(topic.getUid())
-                        .build(),
-                DeleteTopicResponse.parser());
+                        .build());
     }
 
     /** Of the nodes that respond. */
@@ -157,7 +150,7 @@ public final class BackupCalls {
                 nodes().stream().filter(each -> each.getId() == nodeId).toList();
         DescribeConfigRequest request =
                 DescribeConfigRequest.newBuilder().setNodeId(nodeId).build();
-        return callNodes(node, ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser()).stream()
+        return callNodes(node, ApiKey.DESCRIBE_CONFIG, request).stream()
                 .flatMap(config -> config.getEntriesList().stream())
                 .filter(entry -> entry.getKey().equals("disk.trim.percent"))
                 .mapToInt(entry -> Integer.parseInt(entry.getValue()))
@@ -180,29 +173,29 @@ public final class BackupCalls {
                 partition,
                 ApiKey.DESCRIBE_PARTITION,
                 uid -> request,
-                DescribePartitionResponse.parser(),
                 Duration.ZERO,
                 patience,
                 () -> true)));
     }
 
-    private <T> List<T> callNodes(List<NodeInfo> nodes, ApiKey api, MessageLite request, Parser<T> parser) {
+    private <Q extends Message, T extends Message> List<T> callNodes(
+            List<NodeInfo> nodes, ApiKey<Q, T> api, Q request) {
         long deadline = System.nanoTime() + patience.toNanos();
         List<CompletableFuture<T>> responses = nodes.stream()
-                .map(node -> callNode(node, api, request, parser, deadline))
+                .map(node -> callNode(node, api, request, deadline))
                 .toList();
         return responses.stream().map(Blocking::await).toList();
     }
 
-    private <T> CompletableFuture<T> callNode(
-            NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser, long deadline) {
+    private <Q extends Message, T extends Message> CompletableFuture<T> callNode(
+            NodeInfo node, ApiKey<Q, T> api, Q request, long deadline) {
         Endpoint address = new Endpoint(node.getHost(), node.getPort());
-        return cluster.callNode(node.getId(), address, api, request, parser, patience)
+        return cluster.callNode(node.getId(), address, api, request, patience)
                 .exceptionallyComposeAsync(
                         thrown -> RequestException.of(thrown).retry() == ErrorCode.Retry.NEVER
                                         || System.nanoTime() - deadline > 0
                                 ? CompletableFuture.failedFuture(RequestException.of(thrown))
-                                : callNode(node, api, request, parser, deadline),
+                                : callNode(node, api, request, deadline),
                         CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS));
     }
 
@@ -214,7 +207,6 @@ public final class BackupCalls {
                 request.getPartition(),
                 ApiKey.BACKUP_PARTITION,
                 uid -> request,
-                BackupPartitionResponse.parser(),
                 Duration.ZERO,
                 within,
                 () -> true));
@@ -224,19 +216,18 @@ public final class BackupCalls {
         return new LeaderCalls.Tie(uid, FailureCode.UNKNOWN_TOPIC);
     }
 
-    private BackupMetadataResponse pages(ApiKey api) {
+    private BackupMetadataResponse pages(ApiKey<BackupMetadataRequest, BackupMetadataResponse> api) {
         BackupMetadataResponse.Builder all = BackupMetadataResponse.newBuilder();
         do {
             BackupMetadataResponse page = call(
                     api,
-                    BackupMetadataRequest.newBuilder().setAfter(all.getNext()).build(),
-                    BackupMetadataResponse.parser());
+                    BackupMetadataRequest.newBuilder().setAfter(all.getNext()).build());
             all.mergeFrom(page).setCluster(page.getCluster()).setNext(page.getNext());
         } while (!all.getNext().isEmpty());
         return all.build();
     }
 
-    private <T> T call(ApiKey api, MessageLite request, Parser<T> parser) {
-        return Blocking.await(cluster.call(api, request, parser, patience));
+    private <Q extends Message, T extends Message> T call(ApiKey<Q, T> api, Q request) {
+        return Blocking.await(cluster.call(api, request, patience));
     }
 }

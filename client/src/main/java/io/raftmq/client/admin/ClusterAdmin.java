@@ -42,9 +42,7 @@ import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.DiskRoom;
-import io.raftmq.client.wire.proto.AlterQuotaResponse;
 import io.raftmq.client.wire.proto.ListQuotasRequest;
-import io.raftmq.client.wire.proto.ListQuotasResponse;
 import io.raftmq.client.wire.proto.NodeReport;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -479,22 +477,19 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public void setQuota(Quota quota) {
-        metadata.call(ApiKey.ALTER_QUOTA, QuotaWire.set(quota), AlterQuotaResponse.parser());
+        metadata.call(ApiKey.ALTER_QUOTA, QuotaWire.set(quota));
     }
 
     @Override
     public List<Quota> listQuotas() {
-        return metadata
-                .call(ApiKey.LIST_QUOTAS, ListQuotasRequest.getDefaultInstance(), ListQuotasResponse.parser())
-                .getQuotasList()
-                .stream()
+        return metadata.call(ApiKey.LIST_QUOTAS, ListQuotasRequest.getDefaultInstance()).getQuotasList().stream()
                 .map(QuotaWire::from)
                 .toList();
     }
 
     @Override
     public void deleteQuota(Quota.Kind kind, String name) {
-        metadata.call(ApiKey.ALTER_QUOTA, QuotaWire.delete(kind, name), AlterQuotaResponse.parser());
+        metadata.call(ApiKey.ALTER_QUOTA, QuotaWire.delete(kind, name));
     }
 
     @Override

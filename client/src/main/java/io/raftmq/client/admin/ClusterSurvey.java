@@ -1,8 +1,7 @@
 package io.raftmq.client.admin;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.doctor.Checks;
@@ -58,16 +57,8 @@ final class ClusterSurvey {
                 pending.put(
                         node.getId(),
                         new Asked(
-                                ask(
-                                        node,
-                                        ApiKey.METADATA,
-                                        MetadataRequest.getDefaultInstance(),
-                                        MetadataResponse.parser()),
-                                ask(
-                                        node,
-                                        ApiKey.NODE_STATS,
-                                        NodeStatsRequest.getDefaultInstance(),
-                                        NodeStatsResponse.parser())));
+                                ask(node, ApiKey.METADATA, MetadataRequest.getDefaultInstance()),
+                                ask(node, ApiKey.NODE_STATS, NodeStatsRequest.getDefaultInstance())));
             }
         }
         pending.forEach((id, asked) -> {
@@ -105,9 +96,9 @@ final class ClusterSurvey {
     }
 
     /** Never fails. */
-    <T> CompletableFuture<Outcome<T>> ask(NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser) {
-        return cluster.exchange(
-                        node.getId(), new Endpoint(node.getHost(), node.getPort()), api, request, parser, timeout)
+    <Q extends Message, T extends Message> CompletableFuture<Outcome<T>> ask(
+            NodeInfo node, ApiKey<Q, T> api, Q request) {
+        return cluster.exchange(node.getId(), new Endpoint(node.getHost(), node.getPort()), api, request, timeout)
                 .thenApply(reply -> new Outcome<>(reply, FailureCode.INTERNAL, ""))
                 .exceptionally(thrown -> {
                     RequestException failure = RequestException.of(thrown);

@@ -5,7 +5,6 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SettingsChange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
-import io.raftmq.client.wire.proto.AlterConfigResponse;
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.DescribeConfigRequest;
 import io.raftmq.client.wire.proto.DescribeConfigResponse;
@@ -25,8 +24,7 @@ final class ConfigCalls {
     NodeSettings describe(int nodeId) {
         DescribeConfigResponse answer = calls.call(
                 ApiKey.DESCRIBE_CONFIG,
-                DescribeConfigRequest.newBuilder().setNodeId(nodeId).build(),
-                DescribeConfigResponse.parser());
+                DescribeConfigRequest.newBuilder().setNodeId(nodeId).build());
         return new NodeSettings(
                 nodeId,
                 answer.getEntriesList().stream().map(ConfigCalls::entry).toList(),
@@ -41,8 +39,7 @@ final class ConfigCalls {
                 .forEach((key, value) -> request.addChangesBuilder().setKey(key).setValue(value));
         new TreeSet<>(change.unset()).forEach(key -> request.addChangesBuilder().setKey(key));
         try {
-            return List.copyOf(calls.call(ApiKey.ALTER_CONFIG, request.build(), AlterConfigResponse.parser())
-                    .getUnconfirmedNodesList());
+            return List.copyOf(calls.call(ApiKey.ALTER_CONFIG, request.build()).getUnconfirmedNodesList());
         } catch (RaftMqException e) {
             throw withUpgradeHint(e);
         }

@@ -1,7 +1,6 @@
 package io.raftmq.client.admin;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
@@ -82,7 +81,11 @@ final class DeadLetterCalls {
     }
 
     /** Has the letters that fit taken out as {@code api} does; answers how many. */
-    long take(String group, List<TopicPartition> partitions, DeadLetterFilter filter, ApiKey api) {
+    long take(
+            String group,
+            List<TopicPartition> partitions,
+            DeadLetterFilter filter,
+            ApiKey<TakeDeadLettersRequest, TakeDeadLettersResponse> api) {
         long taken = 0;
         for (TopicPartition partition : partitions) {
             long from = 0;
@@ -99,12 +102,16 @@ final class DeadLetterCalls {
         return taken;
     }
 
-    private int take(String group, TopicPartition partition, List<Long> numbers, ApiKey api) {
+    private int take(
+            String group,
+            TopicPartition partition,
+            List<Long> numbers,
+            ApiKey<TakeDeadLettersRequest, TakeDeadLettersResponse> api) {
         TakeDeadLettersRequest.Builder request = TakeDeadLettersRequest.newBuilder()
                 .setGroup(group)
                 .setPartition(partition.partition())
                 .addAllNumbers(numbers);
-        return call(partition, api, uid -> request.setTopicUid(uid).build(), TakeDeadLettersResponse.parser())
+        return call(partition, api, uid -> request.setTopicUid(uid).build())
                 .header()
                 .getTaken();
     }
@@ -117,14 +124,10 @@ final class DeadLetterCalls {
                 .setMaxLetters(PAGE)
                 .setMaxBytes(withMessages ? PAGE_BYTES : 0);
         long[] topicUid = new long[1];
-        Reply<ListDeadLettersResponse> reply = call(
-                partition,
-                ApiKey.LIST_DEAD_LETTERS,
-                uid -> {
-                    topicUid[0] = uid;
-                    return request.setTopicUid(uid).build();
-                },
-                ListDeadLettersResponse.parser());
+        Reply<ListDeadLettersResponse> reply = call(partition, ApiKey.LIST_DEAD_LETTERS, uid -> {
+            topicUid[0] = uid;
+            return request.setTopicUid(uid).build();
+        });
         StoredBatches.Source source = new StoredBatches.Source(partition.topic(), topicUid[0], partition.partition());
         List<DeadLetter> letters = letters(group, source, reply);
         boolean more = reply.header().getMore() && !letters.isEmpty();
@@ -170,9 +173,9 @@ final class DeadLetterCalls {
                 message == null ? null : message.withOffset(info.getOffset()));
     }
 
-    private <A extends MessageLite> Reply<A> call(
-            TopicPartition partition, ApiKey api, LongFunction<MessageLite> request, Parser<A> parser) {
+    private <Q extends Message, A extends Message> Reply<A> call(
+            TopicPartition partition, ApiKey<Q, A> api, LongFunction<Q> request) {
         return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
-                partition.topic(), partition.partition(), api, request, parser, Duration.ZERO, patience, () -> true)));
+                partition.topic(), partition.partition(), api, request, Duration.ZERO, patience, () -> true)));
     }
 }

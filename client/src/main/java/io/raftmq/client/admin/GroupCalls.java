@@ -13,16 +13,12 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
-import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
-import io.raftmq.client.wire.proto.DeleteGroupResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.ListGroupsRequest;
-import io.raftmq.client.wire.proto.ListGroupsResponse;
 import io.raftmq.client.wire.proto.ListRefusalsRequest;
-import io.raftmq.client.wire.proto.ListRefusalsResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +40,7 @@ final class GroupCalls {
     }
 
     List<String> list() {
-        return metadata
-                .call(ApiKey.LIST_GROUPS, ListGroupsRequest.getDefaultInstance(), ListGroupsResponse.parser())
-                .getGroupsList()
-                .stream()
+        return metadata.call(ApiKey.LIST_GROUPS, ListGroupsRequest.getDefaultInstance()).getGroupsList().stream()
                 .sorted()
                 .toList();
     }
@@ -60,7 +53,7 @@ final class GroupCalls {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
         try {
-            return Optional.of(metadata.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser()));
+            return Optional.of(metadata.call(ApiKey.DESCRIBE_GROUP, request));
         } catch (RaftMqException e) {
             if (e.code() == FailureCode.UNKNOWN_GROUP) {
                 return Optional.empty();
@@ -73,10 +66,7 @@ final class GroupCalls {
         ListRefusalsRequest request =
                 ListRefusalsRequest.newBuilder().setGroup(group).build();
         try {
-            return metadata
-                    .call(ApiKey.LIST_REFUSALS, request, ListRefusalsResponse.parser())
-                    .getRefusalsList()
-                    .stream()
+            return metadata.call(ApiKey.LIST_REFUSALS, request).getRefusalsList().stream()
                     .map(Descriptions::refusal)
                     .toList();
         } catch (RaftMqException e) {
@@ -92,14 +82,13 @@ final class GroupCalls {
                 .setGroup(group)
                 .setChange(GroupSettingsWire.of(change))
                 .build();
-        return GroupSettingsWire.from(metadata.call(ApiKey.ALTER_GROUP, request, AlterGroupResponse.parser())
-                .getSettings());
+        return GroupSettingsWire.from(metadata.call(ApiKey.ALTER_GROUP, request).getSettings());
     }
 
     void delete(String group) {
         DeleteGroupRequest request =
                 DeleteGroupRequest.newBuilder().setGroup(group).build();
-        metadata.call(ApiKey.DELETE_GROUP, request, DeleteGroupResponse.parser());
+        metadata.call(ApiKey.DELETE_GROUP, request);
     }
 
     /** Where dead letters that fit may be. */

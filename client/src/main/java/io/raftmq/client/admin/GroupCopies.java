@@ -9,7 +9,6 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CopyGroupRequest;
-import io.raftmq.client.wire.proto.CopyGroupResponse;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
 import io.raftmq.client.wire.proto.CopyProgressResponse;
 import java.time.Duration;
@@ -56,8 +55,7 @@ final class GroupCopies {
                 .setTarget(target)
                 .setAtMs(progress.getAtMs())
                 .build();
-        boolean repeat = metadata.call(ApiKey.COPY_GROUP, request, CopyGroupResponse.parser())
-                .getRepeat();
+        boolean repeat = metadata.call(ApiKey.COPY_GROUP, request).getRepeat();
         List<GroupCopy> copies = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             CopyProgressResponse answer =
@@ -98,7 +96,6 @@ final class GroupCopies {
                         partition.partition(),
                         ApiKey.COPY_PROGRESS,
                         uid -> request.setTopicUid(uid).build(),
-                        CopyProgressResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))

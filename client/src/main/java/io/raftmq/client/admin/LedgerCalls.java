@@ -177,7 +177,6 @@ final class LedgerCalls {
                         .setGroup(group)
                         .setDeadLettersOf(deadLettersOf)
                         .build(),
-                GroupLedgerResponse.parser(),
                 Duration.ZERO,
                 wait,
                 () -> true));

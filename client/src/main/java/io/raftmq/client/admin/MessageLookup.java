@@ -54,7 +54,6 @@ final class MessageLookup {
                                 .setMaxBytes(1)
                                 .build();
                     },
-                    FetchResponse.parser(),
                     Duration.ZERO,
                     patience,
                     () -> true)));

@@ -121,7 +121,6 @@ final class MessageSearch implements Iterator<MessageView> {
                         partition.partition(),
                         ApiKey.FIND_MESSAGES,
                         uid -> request.build(),
-                        FindMessagesResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true))
@@ -182,7 +181,6 @@ final class MessageSearch implements Iterator<MessageView> {
                 partition.partition(),
                 ApiKey.FETCH,
                 uid -> request,
-                FetchResponse.parser(),
                 Duration.ZERO,
                 patience,
                 () -> true)));

@@ -1,7 +1,6 @@
 package io.raftmq.client.admin;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.ClusterCalls;
@@ -23,8 +22,8 @@ final class MetadataCalls {
         this.patience = patience;
     }
 
-    <T> T call(ApiKey api, MessageLite request, Parser<T> parser) {
-        return Blocking.await(cluster.call(api, request, parser, patience));
+    <Q extends Message, T extends Message> T call(ApiKey<Q, T> api, Q request) {
+        return Blocking.await(cluster.call(api, request, patience));
     }
 
     /**
@@ -34,8 +33,7 @@ final class MetadataCalls {
     MetadataResponse metadata(List<String> topics) {
         MetadataRequest request =
                 MetadataRequest.newBuilder().addAllTopics(topics).build();
-        return Blocking.await(
-                cluster.call(ApiKey.METADATA, request, MetadataResponse.parser(), patience, MetadataCalls::notTold));
+        return Blocking.await(cluster.call(ApiKey.METADATA, request, patience, MetadataCalls::notTold));
     }
 
     private static @Nullable RequestException notTold(MetadataResponse answer) {

@@ -7,11 +7,9 @@ import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
-import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceResponse;
 import io.raftmq.client.wire.proto.RebalanceRequest;
-import io.raftmq.client.wire.proto.RebalanceResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.util.List;
@@ -29,8 +27,7 @@ final class MoveCalls {
                 .setName(topic)
                 .setChange(TopicSettingsChange.newBuilder().setReplicationFactor(replicas))
                 .build();
-        TopicInfo after = calls.call(ApiKey.ALTER_TOPIC, request, AlterTopicResponse.parser())
-                .getTopic();
+        TopicInfo after = calls.call(ApiKey.ALTER_TOPIC, request).getTopic();
         if (after.getSettings().getReplicationFactor() != replicas) { // an older broker ignores the field
             throw new RaftMqException(
                     FailureCode.FEATURE_LEVEL,
@@ -72,7 +69,7 @@ final class MoveCalls {
                 .setPartition(move.partition())
                 .addAllFrom(move.from())
                 .addAllTo(move.to()));
-        calls.call(ApiKey.REBALANCE, request.build(), RebalanceResponse.parser());
+        calls.call(ApiKey.REBALANCE, request.build());
     }
 
     MoveProgress progress() {
@@ -83,7 +80,6 @@ final class MoveCalls {
     private PlanRebalanceResponse ask(boolean progressOnly) {
         return calls.call(
                 ApiKey.PLAN_REBALANCE,
-                PlanRebalanceRequest.newBuilder().setProgressOnly(progressOnly).build(),
-                PlanRebalanceResponse.parser());
+                PlanRebalanceRequest.newBuilder().setProgressOnly(progressOnly).build());
     }
 }

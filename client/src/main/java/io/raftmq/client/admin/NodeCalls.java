@@ -7,13 +7,9 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.AlterClusterResponse;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
-import io.raftmq.client.wire.proto.DrainNodeResponse;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
-import io.raftmq.client.wire.proto.MovePartitionResponse;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
-import io.raftmq.client.wire.proto.RemoveNodeResponse;
 import io.raftmq.client.wire.proto.TransferLeaderRequest;
-import io.raftmq.client.wire.proto.TransferLeaderResponse;
 import java.util.List;
 
 /** The cluster, its nodes, and which of them has which replica. Thread-safe. */
@@ -39,8 +35,7 @@ final class NodeCalls {
         if (change.defaultPartitions() != null) {
             request.setDefaultPartitions(change.defaultPartitions());
         }
-        AlterClusterResponse answer =
-                metadata.call(ApiKey.ALTER_CLUSTER, request.build(), AlterClusterResponse.parser());
+        AlterClusterResponse answer = metadata.call(ApiKey.ALTER_CLUSTER, request.build());
         return new ClusterSettings(
                 answer.getFeatureLevel(), answer.getAutoCreateTopics(), answer.getDefaultPartitions());
     }
@@ -48,20 +43,19 @@ final class NodeCalls {
     int drain(int nodeId) {
         DrainNodeRequest request =
                 DrainNodeRequest.newBuilder().setNodeId(nodeId).build();
-        return metadata.call(ApiKey.DRAIN_NODE, request, DrainNodeResponse.parser())
-                .getPartitionsLeft();
+        return metadata.call(ApiKey.DRAIN_NODE, request).getPartitionsLeft();
     }
 
     void undrain(int nodeId) {
         DrainNodeRequest request =
                 DrainNodeRequest.newBuilder().setNodeId(nodeId).setUndo(true).build();
-        metadata.call(ApiKey.DRAIN_NODE, request, DrainNodeResponse.parser());
+        metadata.call(ApiKey.DRAIN_NODE, request);
     }
 
     void remove(int nodeId) {
         RemoveNodeRequest request =
                 RemoveNodeRequest.newBuilder().setNodeId(nodeId).build();
-        metadata.call(ApiKey.REMOVE_NODE, request, RemoveNodeResponse.parser());
+        metadata.call(ApiKey.REMOVE_NODE, request);
     }
 
     void movePartition(TopicPartition partition, List<Integer> nodeIds) {
@@ -81,7 +75,7 @@ final class NodeCalls {
                 .setPartition(partition.partition())
                 .addAllReplicas(nodeIds)
                 .build();
-        metadata.call(ApiKey.MOVE_PARTITION, request, MovePartitionResponse.parser());
+        metadata.call(ApiKey.MOVE_PARTITION, request);
     }
 
     void transferLeader(TopicPartition partition, int nodeId) {
@@ -90,6 +84,6 @@ final class NodeCalls {
                 .setPartition(partition.partition())
                 .setNodeId(nodeId)
                 .build();
-        metadata.call(ApiKey.TRANSFER_LEADER, request, TransferLeaderResponse.parser());
+        metadata.call(ApiKey.TRANSFER_LEADER, request);
     }
 }

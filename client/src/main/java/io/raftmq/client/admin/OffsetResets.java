@@ -13,7 +13,6 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
-import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -191,7 +190,6 @@ final class OffsetResets {
                         partition.partition(),
                         ApiKey.RESET_OFFSET,
                         uid -> request.setTopicUid(uid).build(),
-                        ResetOffsetResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))

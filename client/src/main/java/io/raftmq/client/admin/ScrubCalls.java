@@ -34,7 +34,7 @@ final class ScrubCalls {
     }
 
     private ScrubResponse call(ScrubRequest.Builder request, int nodeId) {
-        return calls.call(ApiKey.SCRUB, request.setNodeId(nodeId).build(), ScrubResponse.parser());
+        return calls.call(ApiKey.SCRUB, request.setNodeId(nodeId).build());
     }
 
     private static ScrubStatus status(int nodeId, ScrubResponse answer) {

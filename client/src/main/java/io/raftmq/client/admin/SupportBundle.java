@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import com.google.protobuf.TextFormat;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.doctor.NodeFacts;
@@ -15,15 +13,11 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.proto.DescribeConfigRequest;
-import io.raftmq.client.wire.proto.DescribeConfigResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
-import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.ListGroupsRequest;
-import io.raftmq.client.wire.proto.ListGroupsResponse;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeDiagnostics;
 import io.raftmq.client.wire.proto.NodeDiagnosticsRequest;
-import io.raftmq.client.wire.proto.NodeDiagnosticsResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.NodeReport;
 import java.io.IOException;
@@ -95,12 +89,7 @@ final class SupportBundle {
         }
         addSettings(node, directory + "settings.txt");
         String parts = directory + "metrics.txt, status.json, threads.txt, log.txt";
-        var reply = ask(
-                node,
-                ApiKey.NODE_DIAGNOSTICS,
-                NodeDiagnosticsRequest.getDefaultInstance(),
-                NodeDiagnosticsResponse.parser(),
-                parts);
+        var reply = ask(node, ApiKey.NODE_DIAGNOSTICS, NodeDiagnosticsRequest.getDefaultInstance(), parts);
         if (reply != null) {
             try {
                 NodeDiagnostics diagnostics = NodeDiagnostics.parseFrom(reply.payload());
@@ -118,19 +107,14 @@ final class SupportBundle {
     private void addSettings(NodeInfo node, String file) throws IOException {
         DescribeConfigRequest request =
                 DescribeConfigRequest.newBuilder().setNodeId(node.getId()).build();
-        var reply = ask(node, ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser(), file);
+        var reply = ask(node, ApiKey.DESCRIBE_CONFIG, request, file);
         if (reply != null) {
             add(file, text(reply.header()));
         }
     }
 
     private void addGroups(NodeInfo node) throws IOException {
-        var listed = ask(
-                node,
-                ApiKey.LIST_GROUPS,
-                ListGroupsRequest.getDefaultInstance(),
-                ListGroupsResponse.parser(),
-                "groups.txt");
+        var listed = ask(node, ApiKey.LIST_GROUPS, ListGroupsRequest.getDefaultInstance(), "groups.txt");
         if (listed == null) {
             return;
         }
@@ -142,12 +126,7 @@ final class SupportBundle {
         for (String name : names.subList(0, Math.min(names.size(), MAX_GROUPS))) {
             DescribeGroupRequest request =
                     DescribeGroupRequest.newBuilder().setGroup(name).build();
-            var group = ask(
-                    node,
-                    ApiKey.DESCRIBE_GROUP,
-                    request,
-                    DescribeGroupResponse.parser(),
-                    "groups.txt, from group " + name + " on");
+            var group = ask(node, ApiKey.DESCRIBE_GROUP, request, "groups.txt, from group " + name + " on");
             if (group == null) {
                 break;
             }
@@ -156,8 +135,9 @@ final class SupportBundle {
     }
 
     /** Null if it fails; {@code file} is then listed as missing. */
-    private <T> @Nullable Reply<T> ask(NodeInfo node, ApiKey api, MessageLite request, Parser<T> parser, String file) {
-        ClusterSurvey.Outcome<T> outcome = Blocking.await(survey.ask(node, api, request, parser));
+    private <Q extends Message, T extends Message> @Nullable Reply<T> ask(
+            NodeInfo node, ApiKey<Q, T> api, Q request, String file) {
+        ClusterSurvey.Outcome<T> outcome = Blocking.await(survey.ask(node, api, request));
         if (outcome.reply() == null) {
             missing.add(file + ": " + outcome.failure());
         }

@@ -1,7 +1,6 @@
 package io.raftmq.client.admin;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.TopicPartition;
@@ -9,7 +8,6 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
-import io.raftmq.client.wire.proto.CancelTimerResponse;
 import io.raftmq.client.wire.proto.ListTimersRequest;
 import io.raftmq.client.wire.proto.ListTimersResponse;
 import java.time.Duration;
@@ -36,8 +34,7 @@ final class TimerCalls {
                 .setPartition(id.partition())
                 .setHeldId(id.offset())
                 .build();
-        return call(topic, id.partition(), ApiKey.CANCEL_TIMER, uid -> request, CancelTimerResponse.parser())
-                .getCancelled();
+        return call(topic, id.partition(), ApiKey.CANCEL_TIMER, uid -> request).getCancelled();
     }
 
     List<PendingTimer> list(TopicPartition in, @Nullable PendingTimer after, int max) {
@@ -54,8 +51,7 @@ final class TimerCalls {
                     in.topic(),
                     in.partition(),
                     ApiKey.LIST_TIMERS,
-                    uid -> request.setTopicUid(uid).build(),
-                    ListTimersResponse.parser());
+                    uid -> request.setTopicUid(uid).build());
             page.getTimersList()
                     .forEach(timer -> timers.add(new PendingTimer(
                             new MessageId(request.getTopicUid(), in.partition(), timer.getHeldId(), true),
@@ -69,10 +65,10 @@ final class TimerCalls {
         return List.copyOf(timers);
     }
 
-    private <T extends MessageLite> T call(
-            String topic, int partition, ApiKey api, LongFunction<MessageLite> request, Parser<T> parser) {
-        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
-                        topic, partition, api, request, parser, Duration.ZERO, patience, () -> true)))
+    private <Q extends Message, T extends Message> T call(
+            String topic, int partition, ApiKey<Q, T> api, LongFunction<Q> request) {
+        return Blocking.await(leaders.call(
+                        new LeaderCalls.Ask<>(topic, partition, api, request, Duration.ZERO, patience, () -> true)))
                 .header();
     }
 }

@@ -10,11 +10,8 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
-import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
-import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
-import io.raftmq.client.wire.proto.DeleteTopicResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -43,8 +40,7 @@ final class TopicCalls {
                 .setPartitions(partitions)
                 .setSettings(Descriptions.wire(settings))
                 .build();
-        return Descriptions.topic(metadata.call(ApiKey.CREATE_TOPIC, request, CreateTopicResponse.parser())
-                .getTopic());
+        return Descriptions.topic(metadata.call(ApiKey.CREATE_TOPIC, request).getTopic());
     }
 
     List<String> list() {
@@ -113,8 +109,7 @@ final class TopicCalls {
                 .setPartitions(partitions)
                 .setChange(Descriptions.change(change))
                 .build();
-        return Descriptions.topic(metadata.call(ApiKey.ALTER_TOPIC, request, AlterTopicResponse.parser())
-                .getTopic());
+        return Descriptions.topic(metadata.call(ApiKey.ALTER_TOPIC, request).getTopic());
     }
 
     /** Deletes the topic that has the name now: a request that arrives late spares the next one of that name. */
@@ -123,16 +118,14 @@ final class TopicCalls {
                 .setName(name)
                 .setUid(newestUid(name))
                 .build();
-        metadata.call(ApiKey.DELETE_TOPIC, request, DeleteTopicResponse.parser());
+        metadata.call(ApiKey.DELETE_TOPIC, request);
     }
 
     /** By a change of nothing, since the metadata leader answers it: other nodes may still know the topic before this one. */
     private long newestUid(String name) {
         AlterTopicRequest nothing = AlterTopicRequest.newBuilder().setName(name).build();
         try {
-            return metadata.call(ApiKey.ALTER_TOPIC, nothing, AlterTopicResponse.parser())
-                    .getTopic()
-                    .getUid();
+            return metadata.call(ApiKey.ALTER_TOPIC, nothing).getTopic().getUid();
         } catch (RaftMqException e) {
             if (e.code() != FailureCode.FORBIDDEN) {
                 throw e;

@@ -10,7 +10,6 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.GroupStory;
 import io.raftmq.client.wire.proto.RedeliverRequest;
-import io.raftmq.client.wire.proto.RedeliverResponse;
 import io.raftmq.client.wire.proto.TraceMessageRequest;
 import io.raftmq.client.wire.proto.TraceMessageResponse;
 import java.time.Duration;
@@ -54,7 +53,6 @@ final class TraceCalls {
                     at.partition(),
                     ApiKey.TRACE_MESSAGE,
                     uid -> request.setTopicUid(uidMeant.applyAsLong(uid)).build(),
-                    TraceMessageResponse.parser(),
                     Duration.ZERO,
                     patience,
                     () -> true)));
@@ -89,7 +87,6 @@ final class TraceCalls {
                         at.partition(),
                         ApiKey.REDELIVER,
                         uid -> request.setTopicUid(uidMeant.applyAsLong(uid)).build(),
-                        RedeliverResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))

@@ -62,7 +62,6 @@ final class TransactionCalls {
                         partition,
                         ApiKey.LIST_TRANSACTIONS,
                         uid -> request.setTopicUid(uid).build(),
-                        ListTransactionsResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))
@@ -101,7 +100,6 @@ final class TransactionCalls {
                         id.partition(),
                         ApiKey.END_TRANSACTION,
                         uid -> request,
-                        EndTransactionResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))

@@ -11,7 +11,6 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.client.wire.proto.DeleteOffsetsRequest;
-import io.raftmq.client.wire.proto.DeleteOffsetsResponse;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.ListClientsRequest;
@@ -46,8 +45,7 @@ final class UsageCalls {
         List<ClientConnection> clients = new ArrayList<>();
         ListClientsRequest.Builder request = ListClientsRequest.newBuilder().setNodeId(nodeId);
         do {
-            ListClientsResponse page =
-                    metadata.call(ApiKey.LIST_CLIENTS, request.build(), ListClientsResponse.parser());
+            ListClientsResponse page = metadata.call(ApiKey.LIST_CLIENTS, request.build());
             for (ClientInfo client : page.getClientsList()) {
                 clients.add(new ClientConnection(
                         nodeId,
@@ -109,7 +107,6 @@ final class UsageCalls {
                         .setTopicUid(uid)
                         .setPartition(partition.partition())
                         .build(),
-                DescribePartitionResponse.parser(),
                 Duration.ZERO,
                 wait,
                 () -> true));
@@ -158,7 +155,6 @@ final class UsageCalls {
                                 .setPartition(partition.partition())
                                 .setGroup(group)
                                 .build(),
-                        DeleteOffsetsResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))

@@ -1,6 +1,5 @@
 package io.raftmq.client.admin;
 
-import com.google.protobuf.MessageLite;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.User;
@@ -10,7 +9,6 @@ import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
 import io.raftmq.client.wire.proto.Grants;
 import io.raftmq.client.wire.proto.ListUsersRequest;
-import io.raftmq.client.wire.proto.ListUsersResponse;
 import io.raftmq.client.wire.proto.ScramVerifier;
 import io.raftmq.client.wire.proto.UserAction;
 import io.raftmq.client.wire.proto.UserInfo;
@@ -65,10 +63,7 @@ final class UserCalls {
     }
 
     List<User> list() {
-        return metadata
-                .call(ApiKey.LIST_USERS, ListUsersRequest.getDefaultInstance(), ListUsersResponse.parser())
-                .getUsersList()
-                .stream()
+        return metadata.call(ApiKey.LIST_USERS, ListUsersRequest.getDefaultInstance()).getUsersList().stream()
                 .map(UserCalls::from)
                 .toList();
     }
@@ -89,8 +84,8 @@ final class UserCalls {
     }
 
     private AlterUserResponse call(AlterUserRequest.Builder request) {
-        MessageLite header = request.build();
-        return metadata.call(ApiKey.ALTER_USER, header, AlterUserResponse.parser());
+        AlterUserRequest header = request.build();
+        return metadata.call(ApiKey.ALTER_USER, header);
     }
 
     /** Made once for all attempts of a request, by which a repeat is known. */

@@ -46,7 +46,7 @@ final class VersionCalls {
 
     private CompletableFuture<String> ask(NodeInfo node) {
         Endpoint address = new Endpoint(node.getHost(), node.getPort());
-        return cluster.callNode(node.getId(), address, ApiKey.PING, REQUEST, PingResponse.parser(), TIMEOUT)
+        return cluster.callNode(node.getId(), address, ApiKey.PING, REQUEST, TIMEOUT)
                 .thenApply(PingResponse::getVersion)
                 .exceptionally(unreachable -> "");
     }

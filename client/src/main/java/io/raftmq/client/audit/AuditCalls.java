@@ -9,9 +9,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
-import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.ListProducersRequest;
-import io.raftmq.client.wire.proto.ListProducersResponse;
 import io.raftmq.client.wire.proto.ProducerInfo;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +49,6 @@ public final class AuditCalls {
                             partition.partition(),
                             ApiKey.LIST_PRODUCERS,
                             uid -> request.setTopicUid(uid).build(),
-                            ListProducersResponse.parser(),
                             Duration.ZERO,
                             patience,
                             () -> true)))
@@ -73,7 +70,6 @@ public final class AuditCalls {
                         partition.partition(),
                         ApiKey.LIST_OFFSETS,
                         uid -> request.setTopicUid(uid).build(),
-                        ListOffsetsResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true)))
@@ -93,7 +89,6 @@ public final class AuditCalls {
                 partition.partition(),
                 ApiKey.FETCH,
                 uid -> request.setTopicUid(uid).build(),
-                FetchResponse.parser(),
                 Duration.ZERO,
                 patience,
                 () -> true)));

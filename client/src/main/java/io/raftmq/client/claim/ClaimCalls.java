@@ -1,7 +1,6 @@
 package io.raftmq.client.claim;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.ClaimKey;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Reply;
@@ -57,7 +56,6 @@ public final class ClaimCalls {
                 key,
                 ApiKey.CLAIM,
                 home -> uid -> request.setTopicUid(uid).setPartition(home).build(),
-                ClaimResponse.parser(),
                 wait);
     }
 
@@ -72,7 +70,6 @@ public final class ClaimCalls {
                 key,
                 ApiKey.SETTLE_CLAIM,
                 home -> uid -> request.setTopicUid(uid).setPartition(home).build(),
-                SettleClaimResponse.parser(),
                 Duration.ZERO);
     }
 
@@ -82,7 +79,6 @@ public final class ClaimCalls {
                         partition,
                         ApiKey.CLAIM_BATCH,
                         uid -> request.setTopicUid(uid).setPartition(partition).build(),
-                        ClaimBatchResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true))
@@ -101,29 +97,30 @@ public final class ClaimCalls {
 
     /** A request's header, once the partition is known. */
     @FunctionalInterface
-    private interface AtHome {
-        LongFunction<MessageLite> header(int home);
+    private interface AtHome<Q> {
+        LongFunction<Q> header(int home);
     }
 
-    private <T> CompletableFuture<T> atHome(ClaimKey key, ApiKey api, AtHome header, Parser<T> parser, Duration hold) {
+    private <Q extends Message, T extends Message> CompletableFuture<T> atHome(
+            ClaimKey key, ApiKey<Q, T> api, AtHome<Q> header, Duration hold) {
         TopicRoute route = routes.cached(key.topic());
         if (route != null) {
-            return send(route, key, api, header, parser, hold);
+            return send(route, key, api, header, hold);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
         Completion.then(
                 routes.lookUp(key.topic(), false),
                 found -> Completion.then(
-                        send(found, key, api, header, parser, hold), result::complete, result::completeExceptionally),
+                        send(found, key, api, header, hold), result::complete, result::completeExceptionally),
                 (RequestException failure) -> result.completeExceptionally(failure));
         return result;
     }
 
-    private <T> CompletableFuture<T> send(
-            TopicRoute route, ClaimKey key, ApiKey api, AtHome header, Parser<T> parser, Duration hold) {
+    private <Q extends Message, T extends Message> CompletableFuture<T> send(
+            TopicRoute route, ClaimKey key, ApiKey<Q, T> api, AtHome<Q> header, Duration hold) {
         int home = home(route, key);
-        return leaders.call(new LeaderCalls.Ask<>(
-                        key.topic(), home, api, header.header(home), parser, hold, patience, () -> true))
+        return leaders.call(
+                        new LeaderCalls.Ask<>(key.topic(), home, api, header.header(home), hold, patience, () -> true))
                 .thenApply(Reply::header);
     }
 }

@@ -9,7 +9,6 @@ import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
-import io.raftmq.client.wire.proto.AwaitAssignmentResponse;
 import io.raftmq.client.wire.proto.OwnedPartition;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import java.time.Duration;
@@ -93,7 +92,7 @@ final class AssignedOwnership implements Ownership {
                 .setMaxWaitMs(Math.toIntExact(WAIT.toMillis()))
                 .build();
         Completion.then(
-                cluster.call(ApiKey.AWAIT_ASSIGNMENT, request, AwaitAssignmentResponse.parser(), WAIT.multipliedBy(2)),
+                cluster.call(ApiKey.AWAIT_ASSIGNMENT, request, WAIT.multipliedBy(2)),
                 answer -> {
                     learn(answer.getVersion(), answer.getPartitionsList());
                     ask();

@@ -160,7 +160,7 @@ final class ConsumedTopics {
     private CompletableFuture<DescribeGroupResponse> describe(String group) {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
-        return cluster.call(ApiKey.DESCRIBE_GROUP, request, DescribeGroupResponse.parser(), patience);
+        return cluster.call(ApiKey.DESCRIBE_GROUP, request, patience);
     }
 
     private static Stream<String> topicsOf(DescribeGroupResponse group) {

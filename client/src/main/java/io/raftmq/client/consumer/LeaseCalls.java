@@ -12,7 +12,6 @@ import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.proto.AckRequest;
-import io.raftmq.client.wire.proto.AckResponse;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
@@ -199,7 +198,6 @@ final class LeaseCalls {
                 from.partition(),
                 ApiKey.RECEIVE,
                 uid -> withStart(request).setTopicUid(uid).build(),
-                ReceiveResponse.parser(),
                 wait,
                 patience,
                 wanted));
@@ -292,7 +290,6 @@ final class LeaseCalls {
                         in.partition(),
                         ApiKey.ACK,
                         uid -> request.setTopicUid(uid).build(),
-                        AckResponse.parser(),
                         Duration.ZERO,
                         ACK_PATIENCE,
                         () -> true))
@@ -351,7 +348,6 @@ final class LeaseCalls {
                         in.partition(),
                         ApiKey.CHANGE_INVISIBLE,
                         uid -> request.setTopicUid(uid).build(),
-                        ChangeInvisibleResponse.parser(),
                         Duration.ZERO,
                         ACK_PATIENCE,
                         () -> true))

@@ -11,7 +11,6 @@ import io.raftmq.client.wire.proto.OwnedPartition;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
-import io.raftmq.client.wire.proto.UnsubscribeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,7 +146,7 @@ final class Membership {
                     .setStandby(standingBy)
                     .addAllReleased(released)
                     .build();
-            call = cluster.call(ApiKey.SUBSCRIBE, request, SubscribeResponse.parser(), atMost);
+            call = cluster.call(ApiKey.SUBSCRIBE, request, atMost);
             registrations = CompletableFuture.allOf(registrations, call).exceptionally(thrown -> null);
         }
         return call.whenComplete((answer, thrown) -> {
@@ -290,8 +289,7 @@ final class Membership {
                 .setGroup(group())
                 .setMember(member())
                 .build();
-        return cluster.call(ApiKey.UNSUBSCRIBE, goodbye, UnsubscribeResponse.parser(), patience)
-                .handle((answer, failure) -> null);
+        return cluster.call(ApiKey.UNSUBSCRIBE, goodbye, patience).handle((answer, failure) -> null);
     }
 
     /** Else it has joined again since, and would be taken out. */

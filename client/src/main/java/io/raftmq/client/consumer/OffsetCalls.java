@@ -50,7 +50,6 @@ public final class OffsetCalls {
                         partition.partition(),
                         ApiKey.LIST_OFFSETS,
                         uid -> request.setTopicUid(uid).build(),
-                        ListOffsetsResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true))
@@ -77,7 +76,6 @@ public final class OffsetCalls {
                         partition.partition(),
                         ApiKey.FETCH_OFFSET,
                         uid -> request.setTopicUid(uid).build(),
-                        FetchOffsetResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true))
@@ -97,7 +95,6 @@ public final class OffsetCalls {
                         partition.partition(),
                         ApiKey.COMMIT_OFFSET,
                         uid -> request.setTopicUid(uid).build(),
-                        CommitOffsetResponse.parser(),
                         Duration.ZERO,
                         patience,
                         () -> true))

@@ -167,7 +167,6 @@ final class PartitionReader {
                 partition.partition(),
                 ApiKey.FETCH,
                 uid -> request.setTopicUid(uid).build(),
-                FetchResponse.parser(),
                 LONG_POLL,
                 PATIENCE,
                 () -> isCurrent(mine)));

@@ -8,9 +8,7 @@ import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AcquireRequest;
-import io.raftmq.client.wire.proto.AcquireResponse;
 import io.raftmq.client.wire.proto.AddDeadLetterRequest;
-import io.raftmq.client.wire.proto.AddDeadLetterResponse;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CommitOffsetResponse;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
@@ -147,7 +145,6 @@ final class PlaceCalls {
                         partition.partition(),
                         ApiKey.ACQUIRE,
                         uid -> request.setTopicUid(uid).build(),
-                        AcquireResponse.parser(),
                         Duration.ZERO,
                         PATIENCE,
                         () -> true))
@@ -181,7 +178,6 @@ final class PlaceCalls {
                         place.partition().partition(),
                         ApiKey.COMMIT_OFFSET,
                         uid -> request.setTopicUid(uid).build(),
-                        CommitOffsetResponse.parser(),
                         Duration.ZERO,
                         PATIENCE,
                         () -> true))
@@ -207,7 +203,6 @@ final class PlaceCalls {
                 place.partition().partition(),
                 ApiKey.ADD_DEAD_LETTER,
                 uid -> letter.setTopicUid(uid).build(),
-                AddDeadLetterResponse.parser(),
                 Duration.ZERO,
                 PATIENCE,
                 () -> true));

@@ -1,7 +1,7 @@
 package io.raftmq.client.net;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.Timeout;
 import io.raftmq.client.wire.ApiKey;
@@ -11,27 +11,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One request on its way. Everything but the future belongs to the connection's event loop. */
-final class Call<T> {
+final class Call<T extends Message> {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    final ApiKey api;
+    final ApiKey<?, T> api;
     /** The only node that may get it, or {@link Connections#ANY_NODE}. */
     int nodeId = Connections.ANY_NODE;
 
     final MessageLite header;
     final CompletableFuture<Reply<T>> future = new CompletableFuture<>();
-    private final Parser<T> parser;
     private @Nullable ByteBuf payload;
     private @Nullable Timeout timeout;
     private int correlationId;
     private boolean written;
 
     /** @param payload owned by the call */
-    Call(ApiKey api, MessageLite header, @Nullable ByteBuf payload, Parser<T> parser) {
+    Call(ApiKey<?, T> api, MessageLite header, @Nullable ByteBuf payload) {
         this.api = api;
         this.header = header;
         this.payload = payload;
-        this.parser = parser;
     }
 
     /** Hands the payload over to be written; after this the broker may act on the request. */
@@ -62,7 +60,7 @@ final class Call<T> {
 
     /** @throws io.raftmq.client.wire.MalformedException if the answer cannot be parsed */
     void succeed(InboundFrame frame) {
-        T answer = frame.header(parser);
+        T answer = frame.header(api.response());
         ByteBuffer payload = frame.payload().isReadable() ? frame.payloadToKeep() : NOTHING;
         settle();
         future.complete(new Reply<>(answer, payload));

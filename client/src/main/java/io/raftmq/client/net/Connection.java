@@ -1,7 +1,6 @@
 package io.raftmq.client.net;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -20,12 +19,10 @@ import io.raftmq.client.wire.ErrorCode.Retry;
 import io.raftmq.client.wire.InboundFrame;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.OutboundFrame;
-import io.raftmq.client.wire.proto.AuthenticateResponse;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.HandshakeRequest;
 import io.raftmq.client.wire.proto.HandshakeResponse;
 import io.raftmq.client.wire.proto.PingRequest;
-import io.raftmq.client.wire.proto.PingResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,9 +112,9 @@ final class Connection {
      * @param timeout from now to the answer
      * @return completes on the event loop: what is chained to it must neither block nor run an application's code
      */
-    <T> CompletableFuture<Reply<T>> send(
-            int nodeId, ApiKey api, MessageLite header, @Nullable ByteBuf payload, Parser<T> parser, Duration timeout) {
-        Call<T> call = new Call<>(api, header, payload, parser);
+    <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            int nodeId, ApiKey<Q, T> api, Q header, @Nullable ByteBuf payload, Duration timeout) {
+        Call<T> call = new Call<>(api, header, payload);
         call.nodeId = nodeId;
         if (admitted.incrementAndGet() > options.maxInFlightRequests()) {
             admitted.decrementAndGet();
@@ -249,15 +246,12 @@ final class Connection {
                 .setClientId(options.clientId())
                 .setSoftware("raftmq-java/" + Build.CURRENT.version())
                 .build();
-        Completion.then(
-                askAtOnce(ApiKey.HANDSHAKE, hello, HandshakeResponse.parser()),
-                answer -> greeted(answer.header()),
-                failure -> {
-                    if (failure.retry() == Retry.NEVER) {
-                        refusal = failure;
-                    }
-                    closeChannel("the handshake failed: " + failure.getMessage());
-                });
+        Completion.then(askAtOnce(ApiKey.HANDSHAKE, hello), answer -> greeted(answer.header()), failure -> {
+            if (failure.retry() == Retry.NEVER) {
+                refusal = failure;
+            }
+            closeChannel("the handshake failed: " + failure.getMessage());
+        });
     }
 
     private void greeted(HandshakeResponse answer) {
@@ -281,7 +275,7 @@ final class Connection {
                 login.on(
                         loop,
                         message -> greeted == channel
-                                ? askAtOnce(ApiKey.AUTHENTICATE, message, AuthenticateResponse.parser())
+                                ? askAtOnce(ApiKey.AUTHENTICATE, message)
                                 : CompletableFuture.failedFuture(
                                         RequestException.connection(endpoint + " is disconnected", false, null))),
                 done -> {
@@ -298,8 +292,8 @@ final class Connection {
     }
 
     /** Asks before those who wait for the connection to be ready. */
-    private <T> CompletableFuture<Reply<T>> askAtOnce(ApiKey api, MessageLite header, Parser<T> parser) {
-        Call<T> call = new Call<>(api, header, null, parser);
+    private <Q extends Message, T extends Message> CompletableFuture<Reply<T>> askAtOnce(ApiKey<Q, T> api, Q header) {
+        Call<T> call = new Call<>(api, header, null);
         admitted.incrementAndGet();
         write(call);
         return call.future;
@@ -415,7 +409,7 @@ final class Connection {
 
     private void ping(long now) {
         hearing.pinged(now);
-        var unused = askAtOnce(ApiKey.PING, PingRequest.getDefaultInstance(), PingResponse.parser());
+        var unused = askAtOnce(ApiKey.PING, PingRequest.getDefaultInstance());
     }
 
     // ------------------------------------------------------------ closing

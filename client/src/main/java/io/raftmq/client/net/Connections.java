@@ -1,7 +1,6 @@
 package io.raftmq.client.net;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.raftmq.client.ClientOptions;
@@ -48,8 +47,9 @@ public final class Connections implements AutoCloseable {
     }
 
     /** A request without a payload, with the usual timeout. */
-    public <T> CompletableFuture<Reply<T>> send(Endpoint to, ApiKey api, MessageLite header, Parser<T> parser) {
-        return send(to, api, header, null, parser, options.requestTimeout());
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            Endpoint to, ApiKey<Q, T> api, Q header) {
+        return send(to, api, header, null, options.requestTimeout());
     }
 
     /**
@@ -60,27 +60,16 @@ public final class Connections implements AutoCloseable {
      * @return completes with the answer or a {@link RequestException}, on an event loop: what is chained to it must
      *     neither block nor run an application's code
      */
-    public <T> CompletableFuture<Reply<T>> send(
-            Endpoint to,
-            ApiKey api,
-            MessageLite header,
-            @Nullable ByteBuf payload,
-            Parser<T> parser,
-            Duration timeout) {
-        return send(ANY_NODE, to, api, header, payload, parser, timeout);
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            Endpoint to, ApiKey<Q, T> api, Q header, @Nullable ByteBuf payload, Duration timeout) {
+        return send(ANY_NODE, to, api, header, payload, timeout);
     }
 
     /** The same, but it is not sent if another node than {@code nodeId} listens there. */
-    public <T> CompletableFuture<Reply<T>> send(
-            int nodeId,
-            Endpoint to,
-            ApiKey api,
-            MessageLite header,
-            @Nullable ByteBuf payload,
-            Parser<T> parser,
-            Duration timeout) {
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            int nodeId, Endpoint to, ApiKey<Q, T> api, Q header, @Nullable ByteBuf payload, Duration timeout) {
         if (transport != null) {
-            return transport.send(api, header, copyAndRelease(payload), parser, timeout);
+            return transport.send(api, header, copyAndRelease(payload), timeout);
         }
         Connection connection = byEndpoint.get(to);
         if (connection == null) {
@@ -89,7 +78,7 @@ public final class Connections implements AutoCloseable {
                 connection.close();
             }
         }
-        return connection.send(nodeId, api, header, payload, parser, timeout);
+        return connection.send(nodeId, api, header, payload, timeout);
     }
 
     private static ByteBuffer copyAndRelease(@Nullable ByteBuf payload) {

@@ -1,7 +1,6 @@
 package io.raftmq.client.net;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -10,6 +9,6 @@ import java.util.concurrent.CompletableFuture;
 /** Replaces a client's sockets. It gets every request, whichever node the client chose, and must route it itself. */
 public interface Transport {
     /** @return fails with a {@link RequestException} */
-    <T> CompletableFuture<Reply<T>> send(
-            ApiKey api, MessageLite header, ByteBuffer payload, Parser<T> parser, Duration timeout);
+    <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            ApiKey<Q, T> api, Q header, ByteBuffer payload, Duration timeout);
 }

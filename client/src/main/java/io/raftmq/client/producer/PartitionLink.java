@@ -105,14 +105,7 @@ final class PartitionLink {
         if (terms != null) {
             request.setTransaction(terms);
         }
-        return connections.send(
-                target.nodeId(),
-                target.leader(),
-                ApiKey.PRODUCE,
-                request.build(),
-                batch,
-                ProduceResponse.parser(),
-                timeout);
+        return connections.send(target.nodeId(), target.leader(), ApiKey.PRODUCE, request.build(), batch, timeout);
     }
 
     /** What a leader's failure means for the send. */

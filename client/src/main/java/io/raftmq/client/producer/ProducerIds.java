@@ -5,7 +5,6 @@ import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.proto.InitProducerRequest;
-import io.raftmq.client.wire.proto.InitProducerResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class ProducerIds {
         InitProducerRequest request = InitProducerRequest.newBuilder()
                 .setProducerGroup(options.producerGroup())
                 .build();
-        return cluster.call(ApiKey.INIT_PRODUCER, request, InitProducerResponse.parser(), PATIENCE)
+        return cluster.call(ApiKey.INIT_PRODUCER, request, PATIENCE)
                 .thenApply(answer -> new Identity(answer.getProducerId(), answer.getProducerEpoch()));
     }
 }

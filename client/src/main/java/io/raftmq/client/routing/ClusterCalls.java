@@ -1,7 +1,6 @@
 package io.raftmq.client.routing;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
@@ -39,8 +38,9 @@ public final class ClusterCalls {
      * @param patience from the first attempt to giving up
      * @return completes on an event loop or the timer, with the answer or a {@link RequestException}
      */
-    public <T> CompletableFuture<T> call(ApiKey api, MessageLite header, Parser<T> parser, Duration patience) {
-        return call(api, header, parser, patience, answer -> null);
+    public <Q extends Message, T extends Message> CompletableFuture<T> call(
+            ApiKey<Q, T> api, Q header, Duration patience) {
+        return call(api, header, patience, answer -> null);
     }
 
     /**
@@ -48,35 +48,28 @@ public final class ClusterCalls {
      *
      * @param lacking what is wrong with an answer, which is then treated like a failure; null if nothing is
      */
-    public <T> CompletableFuture<T> call(
-            ApiKey api,
-            MessageLite header,
-            Parser<T> parser,
-            Duration patience,
-            Function<T, @Nullable RequestException> lacking) {
-        Attempts<T> attempts = new Attempts<>(api, header, parser, patience, lacking);
+    public <Q extends Message, T extends Message> CompletableFuture<T> call(
+            ApiKey<Q, T> api, Q header, Duration patience, Function<T, @Nullable RequestException> lacking) {
+        Attempts<Q, T> attempts = new Attempts<>(api, header, patience, lacking);
         attempts.ask(routes.nodes().any());
         return attempts.result;
     }
 
     /** Sends a request to one node, without retries. */
-    public <T> CompletableFuture<T> callNode(
-            int nodeId, Endpoint address, ApiKey api, MessageLite header, Parser<T> parser, Duration timeout) {
-        return connections
-                .send(nodeId, address, api, header, null, parser, timeout)
-                .thenApply(Reply::header);
+    public <Q extends Message, T extends Message> CompletableFuture<T> callNode(
+            int nodeId, Endpoint address, ApiKey<Q, T> api, Q header, Duration timeout) {
+        return connections.send(nodeId, address, api, header, null, timeout).thenApply(Reply::header);
     }
 
     /** As {@link #callNode}, with the response's payload. */
-    public <T> CompletableFuture<Reply<T>> exchange(
-            int nodeId, Endpoint address, ApiKey api, MessageLite header, Parser<T> parser, Duration timeout) {
-        return connections.send(nodeId, address, api, header, null, parser, timeout);
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> exchange(
+            int nodeId, Endpoint address, ApiKey<Q, T> api, Q header, Duration timeout) {
+        return connections.send(nodeId, address, api, header, null, timeout);
     }
 
-    private final class Attempts<T> {
-        private final ApiKey api;
-        private final MessageLite header;
-        private final Parser<T> parser;
+    private final class Attempts<Q extends Message, T extends Message> {
+        private final ApiKey<Q, T> api;
+        private final Q header;
         private final Duration patience;
         private final Function<T, @Nullable RequestException> lacking;
         private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -85,22 +78,16 @@ public final class ClusterCalls {
         /** Some attempt may have had its effect. */
         private boolean perhapsDone;
 
-        Attempts(
-                ApiKey api,
-                MessageLite header,
-                Parser<T> parser,
-                Duration patience,
-                Function<T, @Nullable RequestException> lacking) {
+        Attempts(ApiKey<Q, T> api, Q header, Duration patience, Function<T, @Nullable RequestException> lacking) {
             this.api = api;
             this.header = header;
-            this.parser = parser;
             this.patience = patience;
             this.lacking = lacking;
         }
 
         void ask(Endpoint node) {
             Completion.then(
-                    connections.send(node, api, header, parser),
+                    connections.send(node, api, header),
                     reply -> {
                         routes.nodes().served(node);
                         answered(node, reply.header());

@@ -1,7 +1,6 @@
 package io.raftmq.client.routing;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.Completion;
@@ -53,13 +52,12 @@ public final class LeaderCalls {
      * @param patience from the first attempt to giving up, {@code hold} not counted
      * @param wanted asked before each attempt; false gives up with CLOSED
      */
-    public record Ask<T>(
+    public record Ask<Q extends Message, T extends Message>(
             String topic,
             @Nullable Tie tie,
             int partition,
-            ApiKey api,
-            LongFunction<? extends MessageLite> header,
-            Parser<T> parser,
+            ApiKey<Q, T> api,
+            LongFunction<Q> header,
             Duration hold,
             Duration patience,
             BooleanSupplier wanted) {
@@ -67,13 +65,12 @@ public final class LeaderCalls {
         public Ask(
                 String topic,
                 int partition,
-                ApiKey api,
-                LongFunction<? extends MessageLite> header,
-                Parser<T> parser,
+                ApiKey<Q, T> api,
+                LongFunction<Q> header,
                 Duration hold,
                 Duration patience,
                 BooleanSupplier wanted) {
-            this(topic, null, partition, api, header, parser, hold, patience, wanted);
+            this(topic, null, partition, api, header, hold, patience, wanted);
         }
     }
 
@@ -82,14 +79,14 @@ public final class LeaderCalls {
      *
      * @return completes on an event loop or the timer, with the answer or a {@link RequestException}
      */
-    public <T> CompletableFuture<Reply<T>> call(Ask<T> ask) {
-        Attempts<T> attempts = new Attempts<>(ask);
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> call(Ask<Q, T> ask) {
+        Attempts<Q, T> attempts = new Attempts<>(ask);
         attempts.next();
         return attempts.result;
     }
 
-    private final class Attempts<T> {
-        private final Ask<T> ask;
+    private final class Attempts<Q extends Message, T extends Message> {
+        private final Ask<Q, T> ask;
         private final CompletableFuture<Reply<T>> result = new CompletableFuture<>();
         private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
         private final long startNanos = System.nanoTime();
@@ -98,7 +95,7 @@ public final class LeaderCalls {
         /** The route was fetched for this request, so the topic has not grown unnoticed. */
         private boolean routeIsFresh;
 
-        Attempts(Ask<T> ask) {
+        Attempts(Ask<Q, T> ask) {
             this.ask = ask;
         }
 
@@ -162,7 +159,6 @@ public final class LeaderCalls {
                             ask.api(),
                             ask.header().apply(route.uid()),
                             null,
-                            ask.parser(),
                             requestTimeout.plus(ask.hold())),
                     result::complete,
                     failure -> failed(leader, routes.weighed(failure)));

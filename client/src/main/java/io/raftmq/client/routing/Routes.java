@@ -232,27 +232,25 @@ public final class Routes {
                 .addAllTopics(names)
                 .setAutoCreate(create)
                 .build();
-        return connections
-                .send(node, ApiKey.METADATA, request, MetadataResponse.parser())
-                .handle((reply, failure) -> {
-                    if (failure != null) {
-                        RequestException why = nodes.weighed(node, RequestException.of(failure));
-                        if (why.code() != FailureCode.CLOSED) {
-                            nodes.skip(node);
-                        }
-                        if (why.code() == FailureCode.WRONG_CLUSTER && why.retry() == ErrorCode.Retry.NEVER) {
-                            clusterReplaced = true;
-                        }
-                        throw why;
-                    }
+        return connections.send(node, ApiKey.METADATA, request).handle((reply, failure) -> {
+            if (failure != null) {
+                RequestException why = nodes.weighed(node, RequestException.of(failure));
+                if (why.code() != FailureCode.CLOSED) {
+                    nodes.skip(node);
+                }
+                if (why.code() == FailureCode.WRONG_CLUSTER && why.retry() == ErrorCode.Retry.NEVER) {
+                    clusterReplaced = true;
+                }
+                throw why;
+            }
 
-                    clusterReplaced = false;
-                    nodes.served(node);
-                    if (!learn(reply.header(), names) || hasLongMissedLeaders(reply.header())) {
-                        nodes.askAnotherAlive(node);
-                    }
-                    return reply.header();
-                });
+            clusterReplaced = false;
+            nodes.served(node);
+            if (!learn(reply.header(), names) || hasLongMissedLeaders(reply.header())) {
+                nodes.askAnotherAlive(node);
+            }
+            return reply.header();
+        });
     }
 
     /** Whether who is asked may have heard nothing for a while: it goes on telling of partitions that nobody leads. */

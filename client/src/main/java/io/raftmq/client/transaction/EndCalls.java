@@ -105,7 +105,6 @@ final class EndCalls {
                             partition.partition(),
                             ApiKey.END_TRANSACTION,
                             uid -> request.build(),
-                            EndTransactionResponse.parser(),
                             Duration.ZERO,
                             PATIENCE,
                             () -> true))

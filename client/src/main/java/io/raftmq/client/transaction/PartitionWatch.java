@@ -103,7 +103,6 @@ final class PartitionWatch {
                 partition.partition(),
                 ApiKey.CHECK_TRANSACTIONS,
                 uid -> request.setTopicUid(noted.applyAsLong(uid)).build(),
-                CheckTransactionsResponse.parser(),
                 WAIT,
                 PATIENCE,
                 () -> !stopped));

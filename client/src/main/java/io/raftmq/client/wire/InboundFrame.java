@@ -65,7 +65,7 @@ public final class InboundFrame implements ReferenceCounted {
     }
 
     /** The api, or null when this build does not know it. */
-    public @Nullable ApiKey api() {
+    public @Nullable ApiKey<?, ?> api() {
         return ApiKey.of(apiId);
     }
 
@@ -102,7 +102,7 @@ public final class InboundFrame implements ReferenceCounted {
 
     /** Then unknown fields are kept. They take many times as much as here, and other requests may wait for long. */
     private boolean mayBePassedOn() {
-        ApiKey api = api();
+        ApiKey<?, ?> api = api();
         return isResponse() || (api != null && api.isPassedOn());
     }
 

@@ -27,12 +27,13 @@ public record OutboundFrame(
         @Nullable ByteBuf payload) {
 
     /** A request that wants an answer. */
-    public static OutboundFrame request(ApiKey api, int correlationId, MessageLite header, @Nullable ByteBuf payload) {
+    public static OutboundFrame request(
+            ApiKey<?, ?> api, int correlationId, MessageLite header, @Nullable ByteBuf payload) {
         return new OutboundFrame(api.id(), 0, correlationId, header, payload);
     }
 
     /** A request that wants none. */
-    public static OutboundFrame oneWay(ApiKey api, MessageLite header, @Nullable ByteBuf payload) {
+    public static OutboundFrame oneWay(ApiKey<?, ?> api, MessageLite header, @Nullable ByteBuf payload) {
         return new OutboundFrame(api.id(), Frame.ONE_WAY, 0, header, payload);
     }
 

@@ -156,22 +156,22 @@ class DeadClaimHolderTest {
         if (dead) {
             return Fault.refuse(ErrorCode.MALFORMED);
         }
-        switch (frame.api()) {
-            case RECEIVE -> {
+        switch (frame.api().name()) {
+            case "RECEIVE" -> {
                 int leaseMs = frame.header(ReceiveRequest.parser()).getInvisibleMs();
                 firstLeaseEndMs = Math.min(firstLeaseEndMs, nowMs() + leaseMs);
             }
-            case CHANGE_INVISIBLE -> {
+            case "CHANGE_INVISIBLE" -> {
                 // A failed message stays leased, so that it is redelivered exactly when the test expires the leases.
                 if (frame.header(ChangeInvisibleRequest.parser()).getFailed()) {
                     return Fault.refuse(ErrorCode.MALFORMED);
                 }
             }
-            case SETTLE_CLAIM -> settle(frame.header(SettleClaimRequest.parser()));
-            case CLAIM -> {
+            case "SETTLE_CLAIM" -> settle(frame.header(SettleClaimRequest.parser()));
+            case "CLAIM" -> {
                 return new Fault.Respond(claim(frame.header(ClaimRequest.parser())));
             }
-            case CLAIM_BATCH -> {
+            case "CLAIM_BATCH" -> {
                 ClaimBatchRequest request = frame.header(ClaimBatchRequest.parser());
                 ClaimBatchResponse.Builder response = ClaimBatchResponse.newBuilder();
                 for (SettleClaimRequest settlement : request.getSettlementsList()) {

@@ -38,7 +38,7 @@ public final class FakeBroker {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final FakeCluster cluster;
     private final FakeRequests requests;
-    private final Map<ApiKey, AtomicInteger> counts = new ConcurrentHashMap<>();
+    private final Map<ApiKey<?, ?>, AtomicInteger> counts = new ConcurrentHashMap<>();
     private volatile Function<InboundFrame, @Nullable Fault> script = frame -> null;
     private volatile boolean frozen;
     /** Who it says it is in a handshake. */
@@ -84,7 +84,7 @@ public final class FakeBroker {
     }
 
     /** The next {@code times} requests of the api meet the fault. */
-    public void next(ApiKey api, int times, Fault fault) {
+    public void next(ApiKey<?, ?> api, int times, Fault fault) {
         AtomicInteger left = new AtomicInteger(times);
         script(frame -> frame.api() == api && left.getAndDecrement() > 0 ? fault : null);
     }
@@ -115,7 +115,7 @@ public final class FakeBroker {
     }
 
     /** Requests of that api so far. */
-    public int count(ApiKey api) {
+    public int count(ApiKey<?, ?> api) {
         return counts.getOrDefault(api, new AtomicInteger()).get();
     }
 
@@ -131,7 +131,7 @@ public final class FakeBroker {
     private final class Handler extends SimpleChannelInboundHandler<InboundFrame> {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, InboundFrame frame) {
-            ApiKey api = Objects.requireNonNull(frame.api());
+            ApiKey<?, ?> api = Objects.requireNonNull(frame.api());
             counts.computeIfAbsent(api, key -> new AtomicInteger()).incrementAndGet();
             Fault fault = script.apply(frame);
             if (fault instanceof Fault.BreakBefore) {

@@ -65,7 +65,7 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** Requests of that api so far, to all brokers. */
-    public int count(ApiKey api) {
+    public int count(ApiKey<?, ?> api) {
         return brokers.stream().mapToInt(broker -> broker.count(api)).sum();
     }
 

@@ -78,42 +78,42 @@ final class FakeRequests {
     }
 
     synchronized @Nullable Answer serve(InboundFrame frame) throws FakeRefusal {
-        return switch (java.util.Objects.requireNonNull(frame.api())) {
-            case HANDSHAKE ->
+        return switch (java.util.Objects.requireNonNull(frame.api()).name()) {
+            case "HANDSHAKE" ->
                 answer(HandshakeResponse.newBuilder()
                         .setClusterId(cluster.id)
                         .setNodeId(broker.claimedNodeId)
                         .build());
-            case PING -> answer(PingResponse.getDefaultInstance());
-            case METADATA -> metadata(frame.header(MetadataRequest.parser()));
-            case INIT_PRODUCER ->
+            case "PING" -> answer(PingResponse.getDefaultInstance());
+            case "METADATA" -> metadata(frame.header(MetadataRequest.parser()));
+            case "INIT_PRODUCER" ->
                 answer(InitProducerResponse.newBuilder()
                         .setProducerId(cluster.nextProducer())
                         .build());
-            case PRODUCE -> produce(frame);
-            case FETCH -> fetch(frame);
-            case LIST_OFFSETS -> listOffsets(frame.header(ListOffsetsRequest.parser()));
-            case LIST_PRODUCERS -> listProducers(frame.header(ListProducersRequest.parser()));
-            case COMMIT_OFFSET -> commit(frame.header(CommitOffsetRequest.parser()));
-            case FETCH_OFFSET -> fetchOffset(frame.header(FetchOffsetRequest.parser()));
-            case RECEIVE -> receive(frame);
-            case ACK -> ack(frame.header(AckRequest.parser()));
-            case CHANGE_INVISIBLE -> change(frame.header(ChangeInvisibleRequest.parser()));
-            case SUBSCRIBE -> subscribe(frame.header(SubscribeRequest.parser()));
-            case ACQUIRE -> answer(AcquireResponse.newBuilder().setOffset(-1).build());
-            case UNSUBSCRIBE -> answer(UnsubscribeResponse.getDefaultInstance());
-            case CHECK_TRANSACTIONS -> check(frame);
-            case CLAIM ->
+            case "PRODUCE" -> produce(frame);
+            case "FETCH" -> fetch(frame);
+            case "LIST_OFFSETS" -> listOffsets(frame.header(ListOffsetsRequest.parser()));
+            case "LIST_PRODUCERS" -> listProducers(frame.header(ListProducersRequest.parser()));
+            case "COMMIT_OFFSET" -> commit(frame.header(CommitOffsetRequest.parser()));
+            case "FETCH_OFFSET" -> fetchOffset(frame.header(FetchOffsetRequest.parser()));
+            case "RECEIVE" -> receive(frame);
+            case "ACK" -> ack(frame.header(AckRequest.parser()));
+            case "CHANGE_INVISIBLE" -> change(frame.header(ChangeInvisibleRequest.parser()));
+            case "SUBSCRIBE" -> subscribe(frame.header(SubscribeRequest.parser()));
+            case "ACQUIRE" -> answer(AcquireResponse.newBuilder().setOffset(-1).build());
+            case "UNSUBSCRIBE" -> answer(UnsubscribeResponse.getDefaultInstance());
+            case "CHECK_TRANSACTIONS" -> check(frame);
+            case "CLAIM" ->
                 answer(ClaimResponse.newBuilder()
                         .setStatus(ClaimStatus.CLAIM_GRANTED)
                         .setToken(1)
                         .build());
-            case CLAIM_BATCH -> grantAll(frame.header(ClaimBatchRequest.parser()));
-            case SETTLE_CLAIM -> answer(SettleClaimResponse.getDefaultInstance());
-            case END_TRANSACTION -> end(frame.header(EndTransactionRequest.parser()));
-            case CREATE_TOPIC -> createTopic(frame.header(CreateTopicRequest.parser()));
-            case ALTER_TOPIC -> alterTopic(frame.header(AlterTopicRequest.parser()));
-            case DELETE_TOPIC -> deleteTopic(frame.header(DeleteTopicRequest.parser()));
+            case "CLAIM_BATCH" -> grantAll(frame.header(ClaimBatchRequest.parser()));
+            case "SETTLE_CLAIM" -> answer(SettleClaimResponse.getDefaultInstance());
+            case "END_TRANSACTION" -> end(frame.header(EndTransactionRequest.parser()));
+            case "CREATE_TOPIC" -> createTopic(frame.header(CreateTopicRequest.parser()));
+            case "ALTER_TOPIC" -> alterTopic(frame.header(AlterTopicRequest.parser()));
+            case "DELETE_TOPIC" -> deleteTopic(frame.header(DeleteTopicRequest.parser()));
             default -> throw new FakeRefusal(ErrorCode.UNKNOWN_API, "not in the fake");
         };
     }

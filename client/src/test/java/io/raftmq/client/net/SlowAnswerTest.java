@@ -40,8 +40,7 @@ class SlowAnswerTest {
                 CompletableFuture<Reply<PingResponse>> answer = connections.send(
                         new Endpoint("127.0.0.1", broker.getLocalPort()),
                         ApiKey.PING,
-                        PingRequest.getDefaultInstance(),
-                        PingResponse.parser());
+                        PingRequest.getDefaultInstance());
                 try (Socket socket = broker.accept()) {
                     DataInputStream in = new DataInputStream(socket.getInputStream());
                     DataOutputStream out = new DataOutputStream(socket.getOutputStream());

@@ -4,7 +4,6 @@ import io.raftmq.client.ClientOptions;
 import io.raftmq.client.TlsOptions;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.PingRequest;
-import io.raftmq.client.wire.proto.PingResponse;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -30,8 +29,7 @@ class TlsSilenceTest {
             CompletableFuture<Endpoint> silent = new CompletableFuture<>();
             try (Connections connections = new Connections(options, threads)) {
                 connections.whenSilent((broker, since) -> silent.complete(broker));
-                var unused = connections.send(
-                        endpoint, ApiKey.PING, PingRequest.getDefaultInstance(), PingResponse.parser());
+                var unused = connections.send(endpoint, ApiKey.PING, PingRequest.getDefaultInstance());
                 silent.get(60, TimeUnit.SECONDS);
             }
         }

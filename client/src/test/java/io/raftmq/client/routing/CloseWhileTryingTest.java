@@ -58,7 +58,7 @@ class CloseWhileTryingTest {
     @Test
     void whoeverWaitsForTheNextAttemptIsToldThatItNeverComes() throws Exception {
         cluster.createTopic("t", 1);
-        Set<ApiKey> refused = ConcurrentHashMap.newKeySet();
+        Set<ApiKey<?, ?>> refused = ConcurrentHashMap.newKeySet();
         cluster.broker(1).script(frame -> {
             if (frame.api() != ApiKey.CLAIM && frame.api() != ApiKey.CREATE_TOPIC && !isAboutNewTopic(frame)) {
                 return null;

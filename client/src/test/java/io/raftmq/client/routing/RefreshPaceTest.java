@@ -2,8 +2,7 @@ package io.raftmq.client.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.net.ClientTls;
@@ -25,8 +24,8 @@ class RefreshPaceTest {
     private final Transport cluster = new Transport() {
         @Override
         @SuppressWarnings("unchecked") // routes ask only for metadata
-        public <T> CompletableFuture<Reply<T>> send(
-                ApiKey api, MessageLite header, ByteBuffer payload, Parser<T> parser, Duration timeout) {
+        public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+                ApiKey<Q, T> api, Q header, ByteBuffer payload, Duration timeout) {
             requests++;
             T response = (T) MetadataResponse.newBuilder().addTopics(topic).build();
             return CompletableFuture.completedFuture(new Reply<>(response, ByteBuffer.allocate(0)));

@@ -29,7 +29,7 @@ public final class ClientFrameFuzz {
         return List.of(one, two, three, all.put(one).put(two).put(three).array());
     }
 
-    private static byte[] frame(ApiKey api, byte[] header, byte[] payload) {
+    private static byte[] frame(ApiKey<?, ?> api, byte[] header, byte[] payload) {
         return ByteBuffer.allocate(Frame.PREAMBLE + header.length + payload.length)
                 .putInt(Frame.PREAMBLE - 4 + header.length + payload.length)
                 .put((byte) Frame.VERSION)

@@ -26,7 +26,7 @@ public final class ClientFrameSamples {
     private static Map<String, OutboundFrame> frames() {
         Map<String, OutboundFrame> frames = new TreeMap<>();
         int produce = ApiKey.PRODUCE.id();
-        for (ApiKey api : ApiKey.values()) {
+        for (ApiKey<?, ?> api : ApiKey.values()) {
             frames.put("request." + api, OutboundFrame.request(api, CORRELATION, HEADER, null));
         }
         for (ErrorCode code : ErrorCode.values()) {

@@ -40,7 +40,7 @@ final class MetadataLeader {
     private static final int BATCH_BYTES = 1 << 20;
     private static final long SLOW_COMMIT_MS = 1_000;
 
-    private record Request(ApiKey api, Message message, CompletableFuture<Message> future) {}
+    private record Request(ApiKey<?, ?> api, Message message, CompletableFuture<Message> future) {}
 
     private final RaftGroup group;
     private final long term;
@@ -88,7 +88,7 @@ final class MetadataLeader {
     }
 
     /** Takes a request. A heartbeat that changes nothing is answered at once, even while a commit is slow. */
-    void take(ApiKey api, Message message, CompletableFuture<Message> future) {
+    void take(ApiKey<?, ?> api, Message message, CompletableFuture<Message> future) {
         Request request = new Request(api, message, future);
         if (api == ApiKey.NODE_HEARTBEAT && image.get().formed() && isAnsweredAtOnce(request)) {
             return;

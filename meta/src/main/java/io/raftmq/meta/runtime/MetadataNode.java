@@ -109,10 +109,9 @@ final class MetadataNode implements MetadataService {
     }
 
     @Override
-    public CompletableFuture<Message> submit(ApiKey api, Message request) {
-        if (!decider.accepts(api, request)) {
-            throw new IllegalArgumentException("the metadata group does not handle " + api + " with "
-                    + request.getClass().getSimpleName());
+    public <Q extends Message> CompletableFuture<Message> submit(ApiKey<Q, ?> api, Q request) {
+        if (!api.isPassedOn()) {
+            throw new IllegalArgumentException("the metadata group does not handle " + api);
         }
         Optional<CompletableFuture<Message>> place = open.admit();
         if (place.isEmpty()) {
@@ -154,7 +153,7 @@ final class MetadataNode implements MetadataService {
         }
     }
 
-    private void take(ApiKey api, Message request, CompletableFuture<Message> future) {
+    private void take(ApiKey<?, ?> api, Message request, CompletableFuture<Message> future) {
         MetadataLeader leading = leader;
         if (leading == null) {
             future.completeExceptionally(notLeader(false));

@@ -57,7 +57,7 @@ public interface MetadataService extends AutoCloseable {
      *     many wait, else the request's own. Completed on the metadata loop: continue elsewhere with anything long
      * @throws IllegalArgumentException if the api is none of these or the request is of another api
      */
-    CompletableFuture<Message> submit(ApiKey api, Message request);
+    <Q extends Message> CompletableFuture<Message> submit(ApiKey<Q, ?> api, Q request);
 
     /** Whether this node leads the metadata group. */
     boolean isLeader();

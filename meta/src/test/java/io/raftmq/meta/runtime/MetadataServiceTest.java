@@ -13,9 +13,9 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
-import io.raftmq.client.wire.proto.InitProducerRequest;
 import io.raftmq.client.wire.proto.InitProducerResponse;
 import io.raftmq.client.wire.proto.ListGroupsRequest;
+import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.proto.MetaEntry;
@@ -304,10 +304,7 @@ class MetadataServiceTest {
     @Test
     void aRequestOfAnotherApiIsAProgrammingError() {
         try (TestNodes cluster = new TestNodes(1)) {
-            assertThatThrownBy(() -> cluster.node(1).submit(ApiKey.PRODUCE, LIST))
-                    .isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(
-                            () -> cluster.node(1).submit(ApiKey.LIST_GROUPS, InitProducerRequest.getDefaultInstance()))
+            assertThatThrownBy(() -> cluster.node(1).submit(ApiKey.PRODUCE, ProduceRequest.getDefaultInstance()))
                     .isInstanceOf(IllegalArgumentException.class);
             refused(ErrorCode.NOT_META_LEADER, () -> get(cluster.node(1).submit(ApiKey.LIST_GROUPS, LIST)));
         }

@@ -33,7 +33,11 @@ public final class RegisterHunt implements LongConsumer {
     /** So often a name goes and one comes that nobody has heard of. */
     private static final int STEPS_A_NAME = 8;
 
-    private record Question(ApiKey api, Message message) {}
+    private record Question<Q extends Message>(ApiKey<Q, ?> api, Q message) {
+        Message ask(MetadataService node) {
+            return TestNodes.get(node.submit(api, message));
+        }
+    }
 
     private final Map<String, Long> revisions = new HashMap<>();
     private final Set<String> topics = new HashSet<>();
@@ -81,7 +85,7 @@ public final class RegisterHunt implements LongConsumer {
                 .addSubscriptions(Subscription.newBuilder().setTopic("t").setFilter("v" + revision))
                 .build();
         ErrorCode expected = revision < known ? ErrorCode.STALE_SUBSCRIPTION : null;
-        if (answer(node, new Question(ApiKey.SUBSCRIBE, request), expected, when) != null) {
+        if (answer(node, new Question<>(ApiKey.SUBSCRIBE, request), expected, when) != null) {
             revisions.put(group, revision);
         }
     }
@@ -90,7 +94,7 @@ public final class RegisterHunt implements LongConsumer {
         CreateTopicRequest request =
                 CreateTopicRequest.newBuilder().setName(topic).setPartitions(1).build();
         ErrorCode expected = topics.contains(topic) ? ErrorCode.TOPIC_EXISTS : null;
-        if (answer(node, new Question(ApiKey.CREATE_TOPIC, request), expected, when) != null) {
+        if (answer(node, new Question<>(ApiKey.CREATE_TOPIC, request), expected, when) != null) {
             topics.add(topic);
         }
     }
@@ -99,7 +103,7 @@ public final class RegisterHunt implements LongConsumer {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
         ErrorCode expected = revisions.containsKey(group) ? null : ErrorCode.UNKNOWN_GROUP;
-        if (answer(node, new Question(ApiKey.DESCRIBE_GROUP, request), expected, when)
+        if (answer(node, new Question<>(ApiKey.DESCRIBE_GROUP, request), expected, when)
                 instanceof DescribeGroupResponse told) {
             assertThat(told.getRevision())
                     .as("%s: the revision last acknowledged", when)
@@ -109,9 +113,9 @@ public final class RegisterHunt implements LongConsumer {
 
     /** What was answered; null if it was refused as expected, or the node says that it does not lead. */
     private @Nullable Message answer(
-            MetadataService node, Question question, @Nullable ErrorCode expected, String when) {
+            MetadataService node, Question<?> question, @Nullable ErrorCode expected, String when) {
         try {
-            Message answer = TestNodes.get(node.submit(question.api, question.message));
+            Message answer = question.ask(node);
             assertThat(expected).as("%s: %s is to be refused", when, question).isNull();
             answered++;
             return answer;

@@ -118,7 +118,7 @@ final class TestNodes implements AutoCloseable {
     }
 
     /** Asks the leader again as long as it does not know that it leads. */
-    Message retry(ApiKey api, Message request) {
+    <Q extends Message> Message retry(ApiKey<Q, ?> api, Q request) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         while (true) {
             try {

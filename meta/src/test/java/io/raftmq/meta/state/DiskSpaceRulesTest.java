@@ -226,7 +226,7 @@ class DiskSpaceRulesTest {
         return AlterTopicRequest.newBuilder().setName("t").setChange(change).build();
     }
 
-    private String refusal(ApiKey api, Message request) {
+    private String refusal(ApiKey<?, ?> api, Message request) {
         return String.valueOf(refused(ErrorCode.INVALID_PLACEMENT, () -> world.ask(api, request))
                 .getMessage());
     }

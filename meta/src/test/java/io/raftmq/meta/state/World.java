@@ -99,7 +99,7 @@ public final class World {
         return memory;
     }
 
-    public Message ask(ApiKey api, Message request) {
+    public Message ask(ApiKey<?, ?> api, Message request) {
         Decision decision = decider.decide(api, request, image, memory, now);
         if (!decision.records().isEmpty()) {
             commit(decision.records());

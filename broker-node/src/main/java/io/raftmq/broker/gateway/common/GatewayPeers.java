@@ -41,8 +41,7 @@ public final class GatewayPeers {
     }
 
     /** Serves the GATEWAY API. */
-    public void handle(Call call) {
-        GatewayRequest request = call.header(GatewayRequest.parser());
+    public void handle(Call call, GatewayRequest request) {
         var handler = handlers.get(request.getKindCase());
         if (handler == null) {
             call.fail(ErrorCode.UNKNOWN_API, "this node runs no gateway that serves the request");
@@ -72,13 +71,7 @@ public final class GatewayPeers {
             return CompletableFuture.failedFuture(
                     new CallFailedException(ErrorCode.NOT_READY, "the address of node " + nodeId + " is not known"));
         }
-        return links.call(
-                        node.client().host(),
-                        node.client().port(),
-                        ApiKey.GATEWAY,
-                        request,
-                        GatewayResponse.parser(),
-                        timeout)
+        return links.call(node.client().host(), node.client().port(), ApiKey.GATEWAY, request, timeout)
                 .exceptionally(thrown -> {
                     throw Futures.cause(thrown) instanceof PeerFailureException failed
                             ? new CallFailedException(failed.failure())

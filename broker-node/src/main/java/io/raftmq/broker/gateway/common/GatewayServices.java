@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
+import com.google.protobuf.Message;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
@@ -51,7 +52,7 @@ public record GatewayServices(
     }
 
     /** Makes a request on the gateway's own behalf, from any thread. The result is completed on {@code loop}. */
-    public <T> CompletableFuture<Response<T>> callAsNode(EventExecutor loop, Request<T> request) {
+    public <T extends Message> CompletableFuture<Response<T>> callAsNode(EventExecutor loop, Request<T> request) {
         return CompletableFuture.supplyAsync(() -> api.call(nodeCaller(loop), request), loop)
                 .thenCompose(call -> call);
     }

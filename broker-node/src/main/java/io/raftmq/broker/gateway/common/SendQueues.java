@@ -8,7 +8,6 @@ import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.InitProducerRequest;
-import io.raftmq.client.wire.proto.InitProducerResponse;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.QuotaKind;
@@ -130,11 +129,10 @@ final class SendQueues {
         return node.api()
                 .call(
                         caller,
-                        Request.of(ApiKey.PRODUCE, header.build(), ProduceResponse.parser())
+                        Request.of(ApiKey.PRODUCE, header.build())
                                 .withPayload(batch.encode(at.producerId(), at.epoch(), at.sequence()))
                                 .withTimeout(TIMEOUT)
-                                .retryingFor(ELECTION_WAIT)
-                                .asRepeatable())
+                                .retryingFor(ELECTION_WAIT))
                 .thenApply(response -> {
                     positions.put(
                             partition, new Position(at.producerId(), at.epoch(), at.sequence() + batch.messages()));
@@ -166,13 +164,7 @@ final class SendQueues {
         CompletableFuture<Long> id = producerId;
         if (id == null || id.isCompletedExceptionally() || (id.isDone() && epoch == Integer.MAX_VALUE)) {
             epoch = 0;
-            id = node.callAsNode(
-                            loop,
-                            Request.of(
-                                            ApiKey.INIT_PRODUCER,
-                                            InitProducerRequest.getDefaultInstance(),
-                                            InitProducerResponse.parser())
-                                    .asRepeatable())
+            id = node.callAsNode(loop, Request.of(ApiKey.INIT_PRODUCER, InitProducerRequest.getDefaultInstance()))
                     .thenApply(response -> response.header().getProducerId());
             producerId = id;
         }

@@ -32,8 +32,7 @@ public final class DiagnosticsHandler {
         this.node = node;
     }
 
-    public void handle(Call call) {
-        call.header(NodeDiagnosticsRequest.parser());
+    public void handle(Call call, NodeDiagnosticsRequest request) {
         if (!busy.compareAndSet(false, true)) {
             call.fail(ErrorCode.BUSY, "the node is collecting diagnostics for another request; try again");
             return;

@@ -126,8 +126,7 @@ public final class Stats implements AutoCloseable {
     }
 
     /** Serves NODE_STATS. */
-    public void handle(Call call) {
-        call.header(NodeStatsRequest.parser());
+    public void handle(Call call, NodeStatsRequest request) {
         var unused = encodedReport.get(last -> REPORT_MAX_AGE_MS).whenComplete((bytes, thrown) -> {
             if (thrown == null) {
                 call.answer(NodeStatsResponse.getDefaultInstance(), Payload.of(List.of(Unpooled.wrappedBuffer(bytes))));
@@ -206,7 +205,6 @@ public final class Stats implements AutoCloseable {
                         ApiKey.NODE_STATS,
                         NodeStatsRequest.getDefaultInstance(),
                         ByteBuffer.allocate(0),
-                        NodeStatsResponse.parser(),
                         REQUEST_TIMEOUT)
                 .thenApplyAsync(response -> parse(response.payload(), peer), thread);
     }

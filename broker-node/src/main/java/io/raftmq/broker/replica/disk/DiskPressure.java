@@ -253,8 +253,8 @@ public final class DiskPressure implements AutoCloseable {
     }
 
     /** Serves DISK_STATUS. */
-    public void handle(Call call) {
-        exchange.handle(call, image.get());
+    public void handle(Call call, DiskStatus status) {
+        exchange.handle(call, status, image.get());
     }
 
     @Override

@@ -43,7 +43,6 @@ final class StatusExchange {
                                 node.client().port(),
                                 ApiKey.DISK_STATUS,
                                 disks.own().status(),
-                                DiskStatus.parser(),
                                 TIMEOUT)
                         .thenAccept(status -> {
                             if (status.getNodeId() == node.id()) {
@@ -58,8 +57,7 @@ final class StatusExchange {
                 .join();
     }
 
-    void handle(Call call, MetadataImage image) {
-        DiskStatus status = call.header(DiskStatus.parser());
+    void handle(Call call, DiskStatus status, MetadataImage image) {
         if (status.getNodeId() == disks.nodeId()
                 || image.node(status.getNodeId()).isEmpty()) {
             call.fail(ErrorCode.UNKNOWN_NODE, "node " + status.getNodeId() + " is not another node of this cluster");

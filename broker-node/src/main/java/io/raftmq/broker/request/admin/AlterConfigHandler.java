@@ -1,7 +1,6 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.broker.config.LiveKeys;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -32,7 +31,7 @@ import java.util.function.Function;
  * ALTER_CONFIG: has each affected node check the change against its own configuration and load, commits it, and responds when they
  * have applied it. A node that does not respond holds up nothing; it checks the overrides when it applies them.
  */
-final class AlterConfigHandler implements ApiHandler {
+final class AlterConfigHandler implements ApiHandler<AlterConfigRequest> {
     private static final int MAX_CHANGES = 100;
     private static final Duration WAIT = Duration.ofSeconds(5);
 
@@ -45,12 +44,11 @@ final class AlterConfigHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AlterConfigRequest request = standard(call.header(AlterConfigRequest.parser()));
-        CompletableFuture<? extends com.google.protobuf.Message> result =
-                call.caller().isFromNode()
-                        ? node.metaForwarder().callHere(MetaApi.ALTER_CONFIG, request)
-                        : node.meta().upToDate().thenCompose(image -> alter(request, image));
+    public void handle(Call call, AlterConfigRequest asked) {
+        AlterConfigRequest request = standard(asked);
+        CompletableFuture<AlterConfigResponse> result = call.caller().isFromNode()
+                ? node.metaForwarder().callHere(ApiKey.ALTER_CONFIG, request)
+                : node.meta().upToDate().thenCompose(image -> alter(request, image));
         var unused = result.whenComplete((answer, thrown) -> {
             if (thrown == null) {
                 call.answer(answer);
@@ -92,7 +90,7 @@ final class AlterConfigHandler implements ApiHandler {
                             .filter(each -> verdicts.containsKey(each.id()))
                             .toList();
                     return node.metaForwarder()
-                            .call(MetaApi.ALTER_CONFIG, checked)
+                            .call(ApiKey.ALTER_CONFIG, checked)
                             .thenCompose(committed -> ask(responding, DescribeConfigRequest.getDefaultInstance()));
                 })
                 .thenApply(applied -> AlterConfigResponse.newBuilder()
@@ -121,7 +119,6 @@ final class AlterConfigHandler implements ApiHandler {
                                         each.client().port(),
                                         ApiKey.DESCRIBE_CONFIG,
                                         request,
-                                        DescribeConfigResponse.parser(),
                                         WAIT);
                 asked.add(answer.handle(
                         (response, thrown) -> thrown == null && answers.put(each.id(), response) == null));

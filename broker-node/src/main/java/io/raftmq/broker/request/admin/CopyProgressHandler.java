@@ -12,7 +12,7 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 
 /** COPY_PROGRESS: a group goes on from where another stands in the partition, or stood at a time. */
-final class CopyProgressHandler implements ApiHandler {
+final class CopyProgressHandler implements ApiHandler<CopyProgressRequest> {
     private final PartitionLookup partitions;
 
     CopyProgressHandler(PartitionLookup partitions) {
@@ -20,8 +20,7 @@ final class CopyProgressHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        CopyProgressRequest request = call.header(CopyProgressRequest.parser());
+    public void handle(Call call, CopyProgressRequest request) {
         String target = request.getDryRunTarget().isEmpty() ? request.getTarget() : request.getDryRunTarget();
         GroupNames.inPartition(request.getSource(), ""); // refuses what no group is called
         GroupNames.inPartition(target, "");

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** DELETE_OFFSETS: starts deleting the progress of a group that the metadata does not know, and reports whether it is gone. */
-final class DeleteOffsetsHandler implements ApiHandler {
+final class DeleteOffsetsHandler implements ApiHandler<DeleteOffsetsRequest> {
     private final PartitionLookup partitions;
     private final Supplier<MetadataImage> images;
 
@@ -22,8 +22,7 @@ final class DeleteOffsetsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        DeleteOffsetsRequest request = call.header(DeleteOffsetsRequest.parser());
+    public void handle(Call call, DeleteOffsetsRequest request) {
         String group = request.getGroup();
         MetadataImage image = images.get();
         InvalidRequestException.require(

@@ -14,7 +14,7 @@ import io.raftmq.meta.record.OverrideValues;
 import java.util.concurrent.CompletableFuture;
 
 /** DESCRIBE_CONFIG: this node's settings, or its verdict on a change; a request for another node is passed on to it. */
-final class DescribeConfigHandler implements ApiHandler {
+final class DescribeConfigHandler implements ApiHandler<DescribeConfigRequest> {
     private static final int MAX_OVERRIDES = 2_000;
 
     private final NodeServices node;
@@ -26,12 +26,11 @@ final class DescribeConfigHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        DescribeConfigRequest request = call.header(DescribeConfigRequest.parser());
+    public void handle(Call call, DescribeConfigRequest request) {
         InvalidRequestException.require(
                 request.getOverridesCount() <= MAX_OVERRIDES, "a trial has at most " + MAX_OVERRIDES + " overrides");
         if (request.getNodeId() != node.config().nodeId()) {
-            relay.passOn(call, request.getNodeId(), ApiKey.DESCRIBE_CONFIG, request, DescribeConfigResponse.parser());
+            relay.passOn(call, request.getNodeId(), ApiKey.DESCRIBE_CONFIG, request);
             return;
         }
         var unused = describe(request).whenComplete((answer, thrown) -> {

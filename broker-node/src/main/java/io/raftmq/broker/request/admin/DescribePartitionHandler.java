@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** DESCRIBE_PARTITION: a partition's offsets and size, and the lag and dead letters of its groups. */
-final class DescribePartitionHandler implements ApiHandler {
+final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequest> {
 
     private final PartitionLookup partitions;
 
@@ -28,8 +28,7 @@ final class DescribePartitionHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        DescribePartitionRequest request = call.header(DescribePartitionRequest.parser());
+    public void handle(Call call, DescribePartitionRequest request) {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(

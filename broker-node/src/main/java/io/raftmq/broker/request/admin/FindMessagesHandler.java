@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * FIND_MESSAGES: retained messages with a key or unique id, page by page; leadership is proved first. The index holds
  * hashes, so that an answer may name messages with another text of the same hash.
  */
-final class FindMessagesHandler implements ApiHandler {
+final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
     private static final int MOST_MESSAGES = 1_000;
 
     private final PartitionLookup partitions;
@@ -37,8 +37,7 @@ final class FindMessagesHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        FindMessagesRequest request = call.header(FindMessagesRequest.parser());
+    public void handle(Call call, FindMessagesRequest request) {
         InvalidRequestException.require(request.getByCase() != ByCase.BY_NOT_SET, "a key or a unique id is required");
         InvalidRequestException.require(
                 request.getMaxMessages() >= 1 && request.getMaxMessages() <= MOST_MESSAGES,

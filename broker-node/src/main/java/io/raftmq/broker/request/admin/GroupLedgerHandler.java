@@ -19,7 +19,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 
 /** GROUP_LEDGER: what became of each of a partition's offsets in one group. */
-final class GroupLedgerHandler implements ApiHandler {
+final class GroupLedgerHandler implements ApiHandler<GroupLedgerRequest> {
     private static final int ROWS_PER_TASK = 2_000;
 
     private final PartitionLookup partitions;
@@ -29,8 +29,7 @@ final class GroupLedgerHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        GroupLedgerRequest request = call.header(GroupLedgerRequest.parser());
+    public void handle(Call call, GroupLedgerRequest request) {
         String name = GroupNames.inPartition(request.getGroup(), request.getDeadLettersOf());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {

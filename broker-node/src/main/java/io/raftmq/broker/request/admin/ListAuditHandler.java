@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** LIST_AUDIT: a page of the audit log, merged from all nodes that respond. */
-public final class ListAuditHandler implements ApiHandler {
+public final class ListAuditHandler implements ApiHandler<ListAuditRequest> {
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     private final NodeServices services;
@@ -25,8 +25,7 @@ public final class ListAuditHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListAuditRequest request = call.header(ListAuditRequest.parser());
+    public void handle(Call call, ListAuditRequest request) {
         ListAuditResponse own = log.page(request.getBeforeUs());
         if (request.getThisNodeOnly()) {
             call.answer(own);
@@ -59,7 +58,6 @@ public final class ListAuditHandler implements ApiHandler {
                         node.client().port(),
                         ApiKey.LIST_AUDIT,
                         request.toBuilder().setThisNodeOnly(true).build(),
-                        ListAuditResponse.parser(),
                         WAIT)
                 .exceptionally(unreachable -> missing);
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** LIST_CLIENTS: a page of this node's clients; a request for another node is passed on to it. */
-public final class ListClientsHandler implements ApiHandler {
+public final class ListClientsHandler implements ApiHandler<ListClientsRequest> {
     private static final int PAGE_BYTES = 32 << 10;
 
     private final int nodeId;
@@ -29,10 +29,9 @@ public final class ListClientsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListClientsRequest request = call.header(ListClientsRequest.parser());
+    public void handle(Call call, ListClientsRequest request) {
         if (request.getNodeId() != nodeId) {
-            relay.passOn(call, request.getNodeId(), ApiKey.LIST_CLIENTS, request, ListClientsResponse.parser());
+            relay.passOn(call, request.getNodeId(), ApiKey.LIST_CLIENTS, request);
             return;
         }
         NavigableMap<String, ClientInfo> sorted = new TreeMap<>();

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** LIST_DEAD_LETTERS: a page of a group's dead letters, with their messages if asked for; leadership is proved first. */
-final class ListDeadLettersHandler implements ApiHandler {
+final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest> {
     private static final int MOST_LETTERS = 1_000;
 
     private final PartitionLookup partitions;
@@ -28,8 +28,7 @@ final class ListDeadLettersHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListDeadLettersRequest request = call.header(ListDeadLettersRequest.parser());
+    public void handle(Call call, ListDeadLettersRequest request) {
         InvalidRequestException.require(
                 request.getMaxLetters() >= 1 && request.getMaxLetters() <= MOST_LETTERS,
                 "max_letters is " + request.getMaxLetters() + "; it must be from 1 to " + MOST_LETTERS);

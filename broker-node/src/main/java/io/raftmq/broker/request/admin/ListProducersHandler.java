@@ -9,7 +9,7 @@ import io.raftmq.client.wire.proto.ListProducersResponse;
 import io.raftmq.client.wire.proto.ProducerInfo;
 
 /** LIST_PRODUCERS: how far each producer has come in a partition, a page at a time; for the audit. */
-final class ListProducersHandler implements ApiHandler {
+final class ListProducersHandler implements ApiHandler<ListProducersRequest> {
     private static final int PAGE = 1_000;
 
     private final PartitionLookup partitions;
@@ -19,8 +19,7 @@ final class ListProducersHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListProducersRequest request = call.header(ListProducersRequest.parser());
+    public void handle(Call call, ListProducersRequest request) {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submit(call, leader -> {

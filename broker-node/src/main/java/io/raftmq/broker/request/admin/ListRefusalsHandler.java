@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** LIST_REFUSALS: a group's hidden refusals, from all nodes that respond. */
-final class ListRefusalsHandler implements ApiHandler {
+final class ListRefusalsHandler implements ApiHandler<ListRefusalsRequest> {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
     private static final int MAX_BYTES = 32 << 10;
 
@@ -26,8 +26,7 @@ final class ListRefusalsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListRefusalsRequest request = call.header(ListRefusalsRequest.parser());
+    public void handle(Call call, ListRefusalsRequest request) {
         List<CompletableFuture<List<RefusalInfo>>> parts = new ArrayList<>();
         parts.add(CompletableFuture.completedFuture(node.counters().refusals().recent(request.getGroup()::equals)));
         for (Node peer : node.meta().image().nodes().values()) {
@@ -49,13 +48,7 @@ final class ListRefusalsHandler implements ApiHandler {
     /** A node that is down, or of an older release, has nothing to add. */
     private CompletableFuture<List<RefusalInfo>> ask(Node peer, ListRefusalsRequest request) {
         return node.links()
-                .call(
-                        peer.client().host(),
-                        peer.client().port(),
-                        ApiKey.LIST_REFUSALS,
-                        request,
-                        ListRefusalsResponse.parser(),
-                        PEER_TIMEOUT)
+                .call(peer.client().host(), peer.client().port(), ApiKey.LIST_REFUSALS, request, PEER_TIMEOUT)
                 .handle((response, thrown) -> thrown == null ? response.getRefusalsList() : List.of());
     }
 }

@@ -16,7 +16,7 @@ import io.raftmq.client.wire.proto.ListTimersResponse;
 import io.raftmq.client.wire.proto.TimerInfo;
 
 /** LIST_TIMERS: a page of a partition's timed messages, those due first first; leadership is proved before. */
-final class ListTimersHandler implements ApiHandler {
+final class ListTimersHandler implements ApiHandler<ListTimersRequest> {
     private static final int MAX_PAGE = 1_000;
 
     private final PartitionLookup partitions;
@@ -26,8 +26,7 @@ final class ListTimersHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListTimersRequest request = call.header(ListTimersRequest.parser());
+    public void handle(Call call, ListTimersRequest request) {
         InvalidRequestException.require(
                 request.getMax() >= 1 && request.getMax() <= MAX_PAGE, "max must be from 1 to " + MAX_PAGE);
         InvalidRequestException.require(

@@ -14,7 +14,7 @@ import io.raftmq.client.wire.proto.ListTransactionsResponse;
 import io.raftmq.client.wire.proto.TransactionInfo;
 
 /** LIST_TRANSACTIONS: the open ones, by id; leadership is proved first. */
-final class ListTransactionsHandler implements ApiHandler {
+final class ListTransactionsHandler implements ApiHandler<ListTransactionsRequest> {
     private static final int MOST = 1_000;
     /** One answer looks at no more than this, whatever group is asked for. */
     private static final int MOST_LOOKED_AT = 20_000;
@@ -26,8 +26,7 @@ final class ListTransactionsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListTransactionsRequest request = call.header(ListTransactionsRequest.parser());
+    public void handle(Call call, ListTransactionsRequest request) {
         InvalidRequestException.require(
                 request.getMax() >= 1 && request.getMax() <= MOST,
                 "max must be from 1 to " + MOST + ", not " + request.getMax());

@@ -1,7 +1,6 @@
 package io.raftmq.broker.request.admin;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.config.BrokerConfig;
@@ -26,7 +25,7 @@ final class NodeRelay {
         this.links = links;
     }
 
-    <T extends MessageLite> void passOn(Call call, int nodeId, ApiKey api, MessageLite request, Parser<T> parser) {
+    <Q extends Message, T extends Message> void passOn(Call call, int nodeId, ApiKey<Q, T> api, Q request) {
         Node node = image.get().node(nodeId).orElse(null);
         if (node == null) {
             call.fail(ErrorCode.UNKNOWN_NODE, "the cluster has no node " + nodeId);
@@ -41,7 +40,6 @@ final class NodeRelay {
                         node.client().port(),
                         api,
                         request,
-                        parser,
                         config.limits().requestTimeout())
                 .whenComplete((answer, thrown) -> {
                     Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;

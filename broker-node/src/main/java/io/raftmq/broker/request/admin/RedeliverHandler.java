@@ -13,7 +13,7 @@ import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.RedeliverResponse;
 
 /** REDELIVER: one message comes to one group once more; answered once that is committed. */
-final class RedeliverHandler implements ApiHandler {
+final class RedeliverHandler implements ApiHandler<RedeliverRequest> {
     private final PartitionLookup partitions;
     private final StoryCounters counters;
 
@@ -23,8 +23,7 @@ final class RedeliverHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        RedeliverRequest request = call.header(RedeliverRequest.parser());
+    public void handle(Call call, RedeliverRequest request) {
         InvalidRequestException.require(
                 !DeadLetterNames.isReader(request.getGroup()), "a group name must not contain a slash");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());

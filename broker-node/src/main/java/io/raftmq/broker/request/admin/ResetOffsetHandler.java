@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** RESET_OFFSET: moves a group to another offset; in the mode the group is registered with, else queue-bound. */
-final class ResetOffsetHandler implements ApiHandler {
+final class ResetOffsetHandler implements ApiHandler<ResetOffsetRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ResetOffsetHandler.class);
 
     private final PartitionLookup partitions;
@@ -24,8 +24,7 @@ final class ResetOffsetHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ResetOffsetRequest request = call.header(ResetOffsetRequest.parser());
+    public void handle(Call call, ResetOffsetRequest request) {
         GroupNames.inPartition(request.getGroup(), ""); // refuses what no group is called
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** SCRUB: starts or reports a pass over this node's files; a request for another node is passed on to it. */
-final class ScrubHandler implements ApiHandler {
+final class ScrubHandler implements ApiHandler<ScrubRequest> {
     private final BrokerConfig config;
     private final LiveSettings settings;
     private final Scrubber scrubber;
@@ -40,8 +40,7 @@ final class ScrubHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ScrubRequest request = call.header(ScrubRequest.parser());
+    public void handle(Call call, ScrubRequest request) {
         long rate = request.getBytesPerSecond();
         InvalidRequestException.require(
                 rate == 0 || rate >= BrokerConfig.Storage.LEAST_SCRUB_RATE,
@@ -53,7 +52,7 @@ final class ScrubHandler implements ApiHandler {
                 "giving up entries needs feature level " + FeatureLevel.LOST_ENTRIES + ", and the cluster is at level "
                         + level);
         if (request.getNodeId() != config.nodeId()) {
-            relay.passOn(call, request.getNodeId(), ApiKey.SCRUB, request, ScrubResponse.parser());
+            relay.passOn(call, request.getNodeId(), ApiKey.SCRUB, request);
             return;
         }
         Optional<ScrubReport> report = request.getStart()

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** RESEND_DEAD_LETTERS and DELETE_DEAD_LETTERS: the named letters leave the queue; answered once that is committed. */
-final class TakeDeadLettersHandler implements ApiHandler {
+final class TakeDeadLettersHandler implements ApiHandler<TakeDeadLettersRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(TakeDeadLettersHandler.class);
 
     /** What becomes of the letters. */
@@ -32,8 +32,7 @@ final class TakeDeadLettersHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        TakeDeadLettersRequest request = call.header(TakeDeadLettersRequest.parser());
+    public void handle(Call call, TakeDeadLettersRequest request) {
         InvalidRequestException.require(
                 !DeadLetterNames.isReader(request.getGroup()), "a group name must not contain a slash");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());

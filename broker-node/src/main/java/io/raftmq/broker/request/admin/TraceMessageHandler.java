@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * TRACE_MESSAGE: a message's story from the partition's state; leadership is proved first. One that was held back is
  * followed into the queue.
  */
-final class TraceMessageHandler implements ApiHandler {
+final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
     private static final int MOST_GROUPS = 100;
     private static final long NOWHERE = -1;
 
@@ -45,8 +45,7 @@ final class TraceMessageHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        TraceMessageRequest request = call.header(TraceMessageRequest.parser());
+    public void handle(Call call, TraceMessageRequest request) {
         InvalidRequestException.require(request.getAtCase() != AtCase.AT_NOT_SET, "an offset or a held id is required");
         InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
         InvalidRequestException.require(

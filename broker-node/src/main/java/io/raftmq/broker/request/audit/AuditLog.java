@@ -65,7 +65,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Returns the call to hand to its handler: one that is recorded when it succeeds, if it asks for a change. */
-    public Call watch(ApiKey api, Call call) {
+    public Call watch(ApiKey<?, ?> api, Call call) {
         Message header = AuditedApis.change(api, call, image.get());
         if (header == null) {
             return call;

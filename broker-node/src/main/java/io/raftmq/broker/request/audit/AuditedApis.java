@@ -2,7 +2,6 @@ package io.raftmq.broker.request.audit;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
 import io.raftmq.broker.access.Principal;
@@ -10,85 +9,31 @@ import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
-import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
-import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterUserRequest;
-import io.raftmq.client.wire.proto.CancelTimerRequest;
-import io.raftmq.client.wire.proto.CopyGroupRequest;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
-import io.raftmq.client.wire.proto.DeleteGroupRequest;
-import io.raftmq.client.wire.proto.DeleteOffsetsRequest;
-import io.raftmq.client.wire.proto.DeleteTopicRequest;
-import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
-import io.raftmq.client.wire.proto.MovePartitionRequest;
-import io.raftmq.client.wire.proto.PreferLeaderRequest;
 import io.raftmq.client.wire.proto.RebalanceRequest;
-import io.raftmq.client.wire.proto.RedeliverRequest;
-import io.raftmq.client.wire.proto.RemoveNodeRequest;
-import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.ScrubRequest;
-import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
-import io.raftmq.client.wire.proto.TransferLeaderRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which requests are administrative changes, and how each is described. */
+/** Which requests to an audited API are administrative changes, and how each is described. */
 final class AuditedApis {
-    private static final Map<ApiKey, Parser<? extends Message>> HEADERS = new EnumMap<>(ApiKey.class);
-
-    static {
-        HEADERS.put(ApiKey.CREATE_TOPIC, CreateTopicRequest.parser());
-        HEADERS.put(ApiKey.ALTER_TOPIC, AlterTopicRequest.parser());
-        HEADERS.put(ApiKey.DELETE_TOPIC, DeleteTopicRequest.parser());
-        HEADERS.put(ApiKey.RESTORE_METADATA, RestoreMetadataRequest.parser());
-        HEADERS.put(ApiKey.ALTER_GROUP, AlterGroupRequest.parser());
-        HEADERS.put(ApiKey.DELETE_GROUP, DeleteGroupRequest.parser());
-        HEADERS.put(ApiKey.COPY_GROUP, CopyGroupRequest.parser());
-        HEADERS.put(ApiKey.COPY_PROGRESS, CopyProgressRequest.parser());
-        HEADERS.put(ApiKey.RESET_OFFSET, ResetOffsetRequest.parser());
-        HEADERS.put(ApiKey.DELETE_OFFSETS, DeleteOffsetsRequest.parser());
-        HEADERS.put(ApiKey.REDELIVER, RedeliverRequest.parser());
-        HEADERS.put(ApiKey.RESEND_DEAD_LETTERS, TakeDeadLettersRequest.parser());
-        HEADERS.put(ApiKey.DELETE_DEAD_LETTERS, TakeDeadLettersRequest.parser());
-        HEADERS.put(ApiKey.CANCEL_TIMER, CancelTimerRequest.parser());
-        HEADERS.put(ApiKey.END_TRANSACTION, EndTransactionRequest.parser());
-        HEADERS.put(ApiKey.MOVE_PARTITION, MovePartitionRequest.parser());
-        HEADERS.put(ApiKey.REBALANCE, RebalanceRequest.parser());
-        HEADERS.put(ApiKey.ALTER_CONFIG, AlterConfigRequest.parser());
-        HEADERS.put(ApiKey.TRANSFER_LEADER, TransferLeaderRequest.parser());
-        HEADERS.put(ApiKey.PREFER_LEADER, PreferLeaderRequest.parser());
-        HEADERS.put(ApiKey.DRAIN_NODE, DrainNodeRequest.parser());
-        HEADERS.put(ApiKey.REMOVE_NODE, RemoveNodeRequest.parser());
-        HEADERS.put(ApiKey.SCRUB, ScrubRequest.parser());
-        HEADERS.put(ApiKey.ALTER_CLUSTER, AlterClusterRequest.parser());
-        HEADERS.put(ApiKey.ALTER_QUOTA, AlterQuotaRequest.parser());
-        HEADERS.put(ApiKey.ALTER_USER, AlterUserRequest.parser());
-    }
-
     private AuditedApis() {}
 
-    static boolean includes(ApiKey api) {
-        return HEADERS.containsKey(api);
-    }
-
     /** The call's header if it asks for an administrative change, else null. */
-    static @Nullable Message change(ApiKey api, Call call, MetadataImage image) {
-        Parser<? extends Message> parser = HEADERS.get(api);
-        if (parser == null || (api == ApiKey.CANCEL_TIMER && !isOperator(call.caller(), image))) {
+    static @Nullable Message change(ApiKey<?, ?> api, Call call, MetadataImage image) {
+        if (!api.isAudited() || (api == ApiKey.CANCEL_TIMER && !isOperator(call.caller(), image))) {
             return null;
         }
-        Message header = call.header(parser);
+        Message header = call.header(api.request());
         boolean routine = (header instanceof ScrubRequest scrub && !scrub.getStart())
                 || (header instanceof RestoreMetadataRequest restore
                         && restore.getName().isEmpty()

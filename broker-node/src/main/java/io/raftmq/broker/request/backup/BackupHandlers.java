@@ -12,7 +12,7 @@ import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.PartitionHost;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.common.PartitionLookup;
@@ -23,8 +23,6 @@ import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.ClassicOffsets;
-import io.raftmq.client.wire.proto.RestorePartition;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.proto.MetaRecord;
@@ -67,20 +65,14 @@ public final class BackupHandlers implements AutoCloseable {
         this.replacements = new Replacements(store, host, node, imports);
     }
 
-    public void register(Map<ApiKey, ApiHandler> table) {
+    public void register(ApiTable table) {
         table.put(ApiKey.BACKUP_PARTITION, this::backUp);
-        table.put(ApiKey.RESTORE_SURVEY, call -> {
-            RestoreSurveyRequest request = call.header(RestoreSurveyRequest.parser());
-            run(call, () -> StateSurvey.count(request, settingsAfter(request), System.currentTimeMillis()));
-        });
-        table.put(ApiKey.RESTORE_PREPARE, call -> {
-            RestorePartition request = call.header(RestorePartition.parser());
-            run(call, () -> replacements.serve(request));
-        });
-        table.put(ApiKey.RESTORE_REPLICA, call -> {
-            RestoreReplicaRequest request = call.header(RestoreReplicaRequest.parser());
-            run(call, () -> imports.serve(request));
-        });
+        table.put(
+                ApiKey.RESTORE_SURVEY,
+                (call, request) -> run(
+                        call, () -> StateSurvey.count(request, settingsAfter(request), System.currentTimeMillis())));
+        table.put(ApiKey.RESTORE_PREPARE, (call, request) -> run(call, () -> replacements.serve(request)));
+        table.put(ApiKey.RESTORE_REPLICA, (call, request) -> run(call, () -> imports.serve(request)));
     }
 
     /** Each group's settings once the restore has ended. */
@@ -100,8 +92,7 @@ public final class BackupHandlers implements AutoCloseable {
         return group -> restored.getOrDefault(group, lookup.image().settingsOf(group));
     }
 
-    private void backUp(Call call) {
-        BackupPartitionRequest request = call.header(BackupPartitionRequest.parser());
+    private void backUp(Call call, BackupPartitionRequest request) {
         PartitionRuntime partition = lookup.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {
             return;

@@ -10,7 +10,7 @@ import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckResponse;
 
 /** ACK: the named messages are done; answered once that is committed. */
-final class AckHandler implements ApiHandler {
+final class AckHandler implements ApiHandler<AckRequest> {
     private final PartitionLookup partitions;
     private final GroupFilters filters;
 
@@ -20,8 +20,7 @@ final class AckHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AckRequest asked = call.header(AckRequest.parser());
+    public void handle(Call call, AckRequest asked) {
         AckRequest request = asked.toBuilder()
                 .setGroup(GroupNames.inPartition(asked.getGroup(), asked.getDeadLettersOf()))
                 .build();

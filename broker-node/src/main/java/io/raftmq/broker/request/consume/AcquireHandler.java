@@ -20,7 +20,7 @@ import java.util.Optional;
  * ACQUIRE: a partition of an assigned group is taken over by its new owner. Only an ownership that the metadata gave is
  * believed; this node may learn of it a little later than the owner.
  */
-final class AcquireHandler implements ApiHandler {
+final class AcquireHandler implements ApiHandler<AcquireRequest> {
     private static final Duration UNTIL_KNOWN_HERE = Duration.ofSeconds(2);
     private static final int RETRY_AFTER_MS = 100;
 
@@ -33,8 +33,7 @@ final class AcquireHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AcquireRequest request = call.header(AcquireRequest.parser());
+    public void handle(Call call, AcquireRequest request) {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             images.until(image -> version(image, request) >= request.getEpoch(), UNTIL_KNOWN_HERE)

@@ -11,7 +11,7 @@ import io.raftmq.client.wire.proto.AddDeadLetterResponse;
 import io.raftmq.meta.record.FeatureLevel;
 
 /** ADD_DEAD_LETTER: the owner of a partition moves a message to its group's dead letter queue. */
-final class AddDeadLetterHandler implements ApiHandler {
+final class AddDeadLetterHandler implements ApiHandler<AddDeadLetterRequest> {
     private final PartitionLookup partitions;
 
     AddDeadLetterHandler(PartitionLookup partitions) {
@@ -19,8 +19,7 @@ final class AddDeadLetterHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AddDeadLetterRequest request = call.header(AddDeadLetterRequest.parser());
+    public void handle(Call call, AddDeadLetterRequest request) {
         GroupNames.inPartition(request.getGroup(), ""); // refuses invalid names
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {

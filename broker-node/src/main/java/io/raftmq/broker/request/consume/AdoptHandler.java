@@ -23,7 +23,7 @@ import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 
 /** ADOPT: a copy from a group's retry or dead-letter topic returns to the partition that the message came from. */
-final class AdoptHandler implements ApiHandler {
+final class AdoptHandler implements ApiHandler<AdoptRequest> {
     private static final int RETRY_MS = 100;
 
     private final PartitionLookup partitions;
@@ -33,8 +33,7 @@ final class AdoptHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AdoptRequest request = call.header(AdoptRequest.parser());
+    public void handle(Call call, AdoptRequest request) {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {
             return;

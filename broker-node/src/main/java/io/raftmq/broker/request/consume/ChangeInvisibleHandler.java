@@ -10,7 +10,7 @@ import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
 
 /** CHANGE_INVISIBLE: renews leases, or gives them up for a later attempt. A renewed lease keeps its id. */
-final class ChangeInvisibleHandler implements ApiHandler {
+final class ChangeInvisibleHandler implements ApiHandler<ChangeInvisibleRequest> {
     private final PartitionLookup partitions;
 
     ChangeInvisibleHandler(PartitionLookup partitions) {
@@ -18,8 +18,7 @@ final class ChangeInvisibleHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ChangeInvisibleRequest asked = call.header(ChangeInvisibleRequest.parser());
+    public void handle(Call call, ChangeInvisibleRequest asked) {
         ChangeInvisibleRequest request = asked.toBuilder()
                 .setGroup(GroupNames.inPartition(asked.getGroup(), asked.getDeadLettersOf()))
                 .build();

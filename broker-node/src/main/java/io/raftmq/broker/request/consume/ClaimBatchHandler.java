@@ -16,7 +16,7 @@ import io.raftmq.client.wire.proto.SettleClaimRequest;
 import java.util.stream.Stream;
 
 /** CLAIM_BATCH: settles and takes many claims of one partition; answered once all of that is committed. */
-final class ClaimBatchHandler implements ApiHandler {
+final class ClaimBatchHandler implements ApiHandler<ClaimBatchRequest> {
     private final PartitionLookup partitions;
     private final ClaimCounters counters;
 
@@ -26,8 +26,7 @@ final class ClaimBatchHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ClaimBatchRequest request = call.header(ClaimBatchRequest.parser());
+    public void handle(Call call, ClaimBatchRequest request) {
         Stream<String> keys = Stream.concat(
                 request.getSettlementsList().stream().map(SettleClaimRequest::getKey),
                 request.getClaimsList().stream().map(ClaimRequest::getKey));

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** CLAIM: who may process a key now. While another does, the request waits for that to end, if it is patient. */
-final class ClaimHandler implements ApiHandler {
+final class ClaimHandler implements ApiHandler<ClaimRequest> {
     private final PartitionLookup partitions;
     private final LongSupplier monotonicNanos;
     private final ClaimCounters counters;
@@ -30,8 +30,7 @@ final class ClaimHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ClaimRequest request = call.header(ClaimRequest.parser());
+    public void handle(Call call, ClaimRequest request) {
         PartitionRuntime partition = partitions.findClaims(
                 call, request.getTopicUid(), request.getPartition(), request.getGroup(), request.getKey());
         if (partition != null) {

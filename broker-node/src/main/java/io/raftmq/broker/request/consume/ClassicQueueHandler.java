@@ -16,7 +16,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 
 /** CLASSIC_QUEUE: the offset and the lock of a group of RocketMQ clients. */
-final class ClassicQueueHandler implements ApiHandler {
+final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
     private final PartitionLookup partitions;
 
     ClassicQueueHandler(PartitionLookup partitions) {
@@ -24,8 +24,7 @@ final class ClassicQueueHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ClassicQueueRequest request = call.header(ClassicQueueRequest.parser());
+    public void handle(Call call, ClassicQueueRequest request) {
         requireClassic(partitions.image(), request.getGroup());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {

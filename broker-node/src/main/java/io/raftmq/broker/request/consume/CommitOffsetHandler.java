@@ -9,7 +9,7 @@ import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.CommitOffsetResponse;
 
 /** COMMIT_OFFSET: where a queue-bound group, or a broadcast group's member, stands. */
-final class CommitOffsetHandler implements ApiHandler {
+final class CommitOffsetHandler implements ApiHandler<CommitOffsetRequest> {
     private final PartitionLookup partitions;
 
     CommitOffsetHandler(PartitionLookup partitions) {
@@ -17,8 +17,7 @@ final class CommitOffsetHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        CommitOffsetRequest request = call.header(CommitOffsetRequest.parser());
+    public void handle(Call call, CommitOffsetRequest request) {
         GroupNames.inPartition(request.getGroup(), ""); // refuses what no group is called
         GroupNames.requireNative(partitions.image(), request.getGroup());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());

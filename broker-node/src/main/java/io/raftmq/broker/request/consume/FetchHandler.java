@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** FETCH: batches from an offset on, or a wait until there are some. Only what is committed and applied is seen. */
-final class FetchHandler implements ApiHandler {
+final class FetchHandler implements ApiHandler<FetchRequest> {
     private final PartitionLookup partitions;
     private final GroupFilters filters;
     private final FlowControl flow;
@@ -42,8 +42,8 @@ final class FetchHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        FetchRequest request = permitted(call, call.header(FetchRequest.parser()));
+    public void handle(Call call, FetchRequest asked) {
+        FetchRequest request = permitted(call, asked);
         InvalidRequestException.require(request.getOffset() >= 0, "offset must not be negative");
         Filter filter = GroupFilters.compile(call, request.getFilter());
         if (filter == null) {

@@ -17,7 +17,7 @@ import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import org.jspecify.annotations.Nullable;
 
 /** FETCH_OFFSET: where a group stands. A deposed leader must not answer this, so leadership is proved first. */
-final class FetchOffsetHandler implements ApiHandler {
+final class FetchOffsetHandler implements ApiHandler<FetchOffsetRequest> {
     private static final long NONE = -1;
 
     private final PartitionLookup partitions;
@@ -27,8 +27,7 @@ final class FetchOffsetHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        FetchOffsetRequest request = call.header(FetchOffsetRequest.parser());
+    public void handle(Call call, FetchOffsetRequest request) {
         String group = GroupNames.inPartition(request.getGroup(), request.getDeadLettersOf());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {

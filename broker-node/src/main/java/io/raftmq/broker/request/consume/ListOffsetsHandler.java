@@ -10,7 +10,7 @@ import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 
 /** LIST_OFFSETS: the earliest offset, the end, or the first one at a time; leadership is proved first. */
-final class ListOffsetsHandler implements ApiHandler {
+final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> {
     private final PartitionLookup partitions;
 
     ListOffsetsHandler(PartitionLookup partitions) {
@@ -18,8 +18,7 @@ final class ListOffsetsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ListOffsetsRequest request = call.header(ListOffsetsRequest.parser());
+    public void handle(Call call, ListOffsetsRequest request) {
         InvalidRequestException.require(
                 request.getAtCase() != ListOffsetsRequest.AtCase.AT_NOT_SET,
                 "one of earliest, latest and time_ms is required");

@@ -18,7 +18,7 @@ import io.raftmq.client.wire.proto.StartFrom;
 import java.util.function.LongSupplier;
 
 /** RECEIVE: leases messages of a shared group, or waits until there are some. */
-final class ReceiveHandler implements ApiHandler {
+final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
     private final PartitionLookup partitions;
     private final GroupFilters filters;
     private final BrokerCounters counters;
@@ -40,8 +40,7 @@ final class ReceiveHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ReceiveRequest asked = call.header(ReceiveRequest.parser());
+    public void handle(Call call, ReceiveRequest asked) {
         ReceiveRequest request = asked.toBuilder()
                 .setMaxBytes(Waits.bytes(asked.getMaxBytes()))
                 .setGroup(GroupNames.inPartition(asked.getGroup(), asked.getDeadLettersOf()))

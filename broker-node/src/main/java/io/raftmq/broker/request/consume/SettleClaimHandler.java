@@ -11,7 +11,7 @@ import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimResponse;
 
 /** SETTLE_CLAIM: a claim's holder renews it, says that it is done, or gives it up; answered once that is committed. */
-final class SettleClaimHandler implements ApiHandler {
+final class SettleClaimHandler implements ApiHandler<SettleClaimRequest> {
     private final PartitionLookup partitions;
     private final ClaimCounters counters;
 
@@ -21,8 +21,7 @@ final class SettleClaimHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        SettleClaimRequest request = call.header(SettleClaimRequest.parser());
+    public void handle(Call call, SettleClaimRequest request) {
         PartitionRuntime partition = partitions.findClaims(
                 call, request.getTopicUid(), request.getPartition(), request.getGroup(), request.getKey());
         if (partition != null) {

@@ -7,21 +7,21 @@ import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 
 /** ALTER_USER: seals a new signing secret, so that it reaches neither another node nor the log in the clear. */
-final class AlterUserHandler implements ApiHandler {
+final class AlterUserHandler implements ApiHandler<AlterUserRequest> {
     private static final int MIN_SECRET_BYTES = 8;
     private static final int MAX_SECRET_BYTES = 256;
 
-    private final MetadataGroupHandler metadata;
+    private final ApiHandler<AlterUserRequest> metadata;
     private final Access access;
 
-    AlterUserHandler(MetadataGroupHandler metadata, Access access) {
+    AlterUserHandler(ApiHandler<AlterUserRequest> metadata, Access access) {
         this.metadata = metadata;
         this.access = access;
     }
 
     @Override
-    public void handle(Call call) {
-        AlterUserRequest.Builder request = call.header(AlterUserRequest.parser()).toBuilder();
+    public void handle(Call call, AlterUserRequest asked) {
+        AlterUserRequest.Builder request = asked.toBuilder();
         byte[] secret = request.getSigningSecretBytes().toByteArray();
         if (secret.length > 0) {
             InvalidRequestException.require(
@@ -29,6 +29,6 @@ final class AlterUserHandler implements ApiHandler {
                     "a signing secret must have " + MIN_SECRET_BYTES + " to " + MAX_SECRET_BYTES + " bytes");
             request.clearSigningSecret().setSealedSecret(access.seal().seal(request.getName(), secret));
         }
-        metadata.submit(call, request.build());
+        metadata.handle(call, request.build());
     }
 }

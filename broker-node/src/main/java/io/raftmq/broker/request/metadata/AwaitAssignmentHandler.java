@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** AWAIT_ASSIGNMENT: what a member owns, once that may have changed; from this node's own image of the metadata. */
-final class AwaitAssignmentHandler implements ApiHandler {
+final class AwaitAssignmentHandler implements ApiHandler<AwaitAssignmentRequest> {
     private static final int MAX_WAIT_MS = 30_000;
     /** Requests that may wait at once on a node. */
     private static final int MAX_WAITING = 20_000;
@@ -29,8 +29,7 @@ final class AwaitAssignmentHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        AwaitAssignmentRequest request = call.header(AwaitAssignmentRequest.parser());
+    public void handle(Call call, AwaitAssignmentRequest request) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
             call.fail(Failures.of(

@@ -2,10 +2,10 @@ package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.ImageWaits;
-import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * CREATE_TOPIC: as the metadata group's other apis, but settings left open are those of this node's configuration, and it
  * is answered when this node itself knows the topic, so that who asked finds it here.
  */
-final class CreateTopicHandler implements ApiHandler {
+final class CreateTopicHandler implements ApiHandler<CreateTopicRequest> {
     private static final Duration UNTIL_KNOWN_HERE = Duration.ofSeconds(2);
 
     private final MetadataForwarder gateway;
@@ -30,10 +30,9 @@ final class CreateTopicHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        CreateTopicRequest request = call.header(CreateTopicRequest.parser());
+    public void handle(Call call, CreateTopicRequest request) {
         if (call.caller().isFromNode()) {
-            answer(call, gateway.callHere(MetaApi.CREATE_TOPIC, request).thenApply(CreateTopicResponse.class::cast));
+            answer(call, gateway.callHere(ApiKey.CREATE_TOPIC, request));
         } else {
             answer(call, create(request));
         }
@@ -41,12 +40,12 @@ final class CreateTopicHandler implements ApiHandler {
 
     /** Creates the topic; done when this node's image has it. */
     CompletableFuture<CreateTopicResponse> create(CreateTopicRequest request) {
-        return gateway.call(MetaApi.CREATE_TOPIC, withDefaults(request)).thenCompose(answer -> {
-            CreateTopicResponse created = (CreateTopicResponse) answer;
-            return images.until(
-                            image -> image.topic(created.getTopic().getUid()).isPresent(), UNTIL_KNOWN_HERE)
-                    .thenApply(image -> created);
-        });
+        return gateway.call(ApiKey.CREATE_TOPIC, withDefaults(request))
+                .thenCompose(created -> images.until(
+                                image ->
+                                        image.topic(created.getTopic().getUid()).isPresent(),
+                                UNTIL_KNOWN_HERE)
+                        .thenApply(image -> created));
     }
 
     private CreateTopicRequest withDefaults(CreateTopicRequest request) {

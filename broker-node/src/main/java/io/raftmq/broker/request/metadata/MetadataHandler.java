@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * for, if the cluster does that. That a topic is unknown is said only by an image as new as the metadata leader's: this node
  * may not have heard yet of one that was created through another.
  */
-final class MetadataHandler implements ApiHandler {
+final class MetadataHandler implements ApiHandler<MetadataRequest> {
     private static final int MAX_TOPICS = 1_000;
     private static final int MAX_CREATED = 16;
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
@@ -45,8 +45,7 @@ final class MetadataHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        MetadataRequest request = call.header(MetadataRequest.parser());
+    public void handle(Call call, MetadataRequest request) {
         InvalidRequestException.require(
                 request.getTopicsCount() <= MAX_TOPICS, "a request may name at most " + MAX_TOPICS + " topics");
         MetadataImage image = meta.image();

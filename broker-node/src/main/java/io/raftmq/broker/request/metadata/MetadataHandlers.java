@@ -1,31 +1,28 @@
 package io.raftmq.broker.request.metadata;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
-import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetadataForwarder;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.wire.ApiKey;
-import java.util.Map;
 
 /** Registers the APIs that read or change the cluster's metadata. */
 public final class MetadataHandlers {
     private MetadataHandlers() {}
 
-    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, Access access) {
+    public static void register(ApiTable table, NodeServices node, Access access) {
         MetadataForwarder forwarder = node.metaForwarder();
-        for (MetaApi<?, ?> api : MetaApi.ALL) {
-            MetadataGroupHandler handler = new MetadataGroupHandler(api, forwarder);
-            table.put(
-                    api.key(),
-                    api.key() == ApiKey.SUBSCRIBE
-                            ? new SubscribeHandler(
-                                    handler, node.meta()::image, node.counters().refusals())
-                            : handler);
-            if (api.key() == ApiKey.ALTER_USER) {
-                table.put(api.key(), new AlterUserHandler(handler, access));
-            }
-        }
+        ApiKey.values().stream().filter(ApiKey::isPassedOn).forEach(api -> passOn(table, api, forwarder));
+        table.put(
+                ApiKey.SUBSCRIBE,
+                new SubscribeHandler(
+                        new MetadataGroupHandler<>(ApiKey.SUBSCRIBE, forwarder),
+                        node.meta()::image,
+                        node.counters().refusals()));
+        table.put(
+                ApiKey.ALTER_USER,
+                new AlterUserHandler(new MetadataGroupHandler<>(ApiKey.ALTER_USER, forwarder), access));
         CreateTopicHandler createTopic =
                 new CreateTopicHandler(forwarder, node.images(), node.config().topicDefaults());
         table.put(ApiKey.CREATE_TOPIC, createTopic);
@@ -39,5 +36,9 @@ public final class MetadataHandlers {
                         node.links(),
                         node.config().limits().requestTimeout()));
         table.put(ApiKey.AWAIT_ASSIGNMENT, new AwaitAssignmentHandler(node.images()));
+    }
+
+    private static <Q extends Message> void passOn(ApiTable table, ApiKey<Q, ?> api, MetadataForwarder forwarder) {
+        table.put(api, new MetadataGroupHandler<>(api, forwarder));
     }
 }

@@ -16,20 +16,21 @@ import io.raftmq.meta.model.MetadataImage;
 import java.util.function.Supplier;
 
 /** SUBSCRIBE: refuses invalid filters, and spells the others as their group does, because the metadata group compares texts. */
-final class SubscribeHandler implements ApiHandler {
-    private final MetadataGroupHandler metadataGroup;
+final class SubscribeHandler implements ApiHandler<SubscribeRequest> {
+    private final ApiHandler<SubscribeRequest> metadataGroup;
     private final Supplier<MetadataImage> image;
     private final HiddenRefusals refusals;
 
-    SubscribeHandler(MetadataGroupHandler metadataGroup, Supplier<MetadataImage> image, HiddenRefusals refusals) {
+    SubscribeHandler(
+            ApiHandler<SubscribeRequest> metadataGroup, Supplier<MetadataImage> image, HiddenRefusals refusals) {
         this.refusals = refusals;
         this.metadataGroup = metadataGroup;
         this.image = image;
     }
 
     @Override
-    public void handle(Call call) {
-        SubscribeRequest.Builder request = call.header(SubscribeRequest.parser()).toBuilder();
+    public void handle(Call call, SubscribeRequest asked) {
+        SubscribeRequest.Builder request = asked.toBuilder();
         ConsumerGroup group = image.get().groups().get(request.getGroup());
         for (Subscription.Builder subscription : request.getSubscriptionsBuilderList()) {
             if (group != null) {
@@ -56,7 +57,7 @@ final class SubscribeHandler implements ApiHandler {
                     "the group has live classic members, so this consumer waits",
                     "Stop them, and it continues at their positions."));
         }
-        metadataGroup.submit(call, request.build());
+        metadataGroup.handle(call, request.build());
     }
 
     private static void compare(Subscription.Builder subscription, ConsumerGroup group) {

@@ -2,7 +2,6 @@ package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
-import io.raftmq.broker.cluster.MetaApi;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * group is told first to prefer the new leader, so that the leader balance keeps the operator's choice: until another
  * transfer, or until the partition's replicas change.
  */
-final class TransferLeaderHandler implements ApiHandler {
+final class TransferLeaderHandler implements ApiHandler<TransferLeaderRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(TransferLeaderHandler.class);
 
     private final Partitions hosted;
@@ -56,8 +55,7 @@ final class TransferLeaderHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        TransferLeaderRequest request = call.header(TransferLeaderRequest.parser());
+    public void handle(Call call, TransferLeaderRequest request) {
         MetadataImage now = image.get();
         Topic topic = now.topic(request.getTopic())
                 .orElseThrow(() -> new InvalidRequestException(
@@ -97,7 +95,7 @@ final class TransferLeaderHandler implements ApiHandler {
                 .setPartition(partition.id().partition())
                 .setNodeId(node)
                 .build();
-        gateway.call(MetaApi.PREFER_LEADER, request, timeout).whenComplete((answer, thrown) -> {
+        gateway.call(ApiKey.PREFER_LEADER, request, timeout).whenComplete((answer, thrown) -> {
             if (thrown == null) {
                 then.run();
             } else {
@@ -135,13 +133,7 @@ final class TransferLeaderHandler implements ApiHandler {
                             + request.getTopic() + "; retry later");
             return;
         }
-        links.call(
-                        leader.client().host(),
-                        leader.client().port(),
-                        ApiKey.TRANSFER_LEADER,
-                        request,
-                        TransferLeaderResponse.parser(),
-                        timeout)
+        links.call(leader.client().host(), leader.client().port(), ApiKey.TRANSFER_LEADER, request, timeout)
                 .whenComplete((answer, thrown) -> {
                     if (thrown == null) {
                         call.answer(answer);

@@ -14,7 +14,7 @@ import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.CancelTimerResponse;
 
 /** CANCEL_TIMER: a timed message is never delivered, if it has not been yet. */
-final class CancelTimerHandler implements ApiHandler {
+final class CancelTimerHandler implements ApiHandler<CancelTimerRequest> {
     private final PartitionLookup partitions;
     private final BrokerCounters counters;
 
@@ -24,8 +24,7 @@ final class CancelTimerHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        CancelTimerRequest request = call.header(CancelTimerRequest.parser());
+    public void handle(Call call, CancelTimerRequest request) {
         InvalidRequestException.require(request.getHeldId() > 0, "held_id must be positive");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         HeldAccess access = Callers.access(call, partitions.image());

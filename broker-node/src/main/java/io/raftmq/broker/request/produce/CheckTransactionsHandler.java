@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * CHECK_TRANSACTIONS: hands questions about a producer group's transactions to one of its producers, or waits until there
  * are some. That they were asked is committed first, so that no question of a lost leader has the number of a later one.
  */
-final class CheckTransactionsHandler implements ApiHandler {
+final class CheckTransactionsHandler implements ApiHandler<CheckTransactionsRequest> {
     private final PartitionLookup partitions;
     private final TransactionCounters counters;
     private final LongSupplier monotonicNanos;
@@ -38,8 +38,7 @@ final class CheckTransactionsHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        CheckTransactionsRequest request = call.header(CheckTransactionsRequest.parser());
+    public void handle(Call call, CheckTransactionsRequest request) {
         HeldAccess access = Callers.access(call, partitions.image());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {

@@ -11,7 +11,7 @@ import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.EndTransactionResponse;
 
 /** END_TRANSACTION: commits or rolls back half messages; answered once that is committed. */
-final class EndTransactionHandler implements ApiHandler {
+final class EndTransactionHandler implements ApiHandler<EndTransactionRequest> {
     private final PartitionLookup partitions;
     private final TransactionCounters counters;
 
@@ -21,8 +21,7 @@ final class EndTransactionHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        EndTransactionRequest request = call.header(EndTransactionRequest.parser());
+    public void handle(Call call, EndTransactionRequest request) {
         HeldAccess access = Callers.access(call, partitions.image());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {

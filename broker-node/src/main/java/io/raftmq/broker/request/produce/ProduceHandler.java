@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** PRODUCE: checks a batch here, has its partition decide, and answers once it is committed. */
-final class ProduceHandler implements ApiHandler {
+final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     private final PartitionLookup partitions;
     private final SendGate gate;
@@ -47,9 +47,8 @@ final class ProduceHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(Call call, ProduceRequest request) {
         long arrived = monotonicNanos.getAsLong();
-        ProduceRequest request = call.header(ProduceRequest.parser());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition == null) {
             return;

@@ -1,18 +1,17 @@
 package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.metrics.BrokerCounters;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.broker.request.common.PartitionServices;
 import io.raftmq.client.wire.ApiKey;
-import java.util.Map;
 
 /** Registers the APIs of producers. */
 public final class ProduceHandlers {
     private ProduceHandlers() {}
 
-    public static void register(Map<ApiKey, ApiHandler> table, NodeServices node, PartitionServices shared) {
+    public static void register(ApiTable table, NodeServices node, PartitionServices shared) {
         PartitionLookup lookup = shared.lookup();
         BrokerCounters counters = node.counters();
         table.put(

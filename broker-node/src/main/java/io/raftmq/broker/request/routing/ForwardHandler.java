@@ -11,7 +11,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ForwardRequest;
 
 /** FORWARD: serves a partition request that another node received, with the permissions and quotas of the original client. */
-public final class ForwardHandler implements ApiHandler {
+public final class ForwardHandler implements ApiHandler<ForwardRequest> {
     private final RequestHandler dispatcher;
     private final Access access;
 
@@ -21,9 +21,8 @@ public final class ForwardHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        ForwardRequest request = call.header(ForwardRequest.parser());
-        ApiKey api = ApiKey.of(request.getApi());
+    public void handle(Call call, ForwardRequest request) {
+        ApiKey<?, ?> api = ApiKey.of(request.getApi());
         if (api == null || !api.isForPartitionLeader()) {
             call.fail(ErrorCode.UNKNOWN_API, "API " + request.getApi() + " cannot be forwarded to this node");
             return;

@@ -17,11 +17,11 @@ import java.net.InetAddress;
 /** The request inside a FORWARD. It is its own caller: the link's connection, with the original client's identity. */
 final class ForwardedCall implements Call, Caller {
     private final Call outer;
-    private final ApiKey api;
+    private final ApiKey<?, ?> api;
     private final ForwardRequest request;
     private final Session session;
 
-    ForwardedCall(Call outer, ApiKey api, ForwardRequest request, Session session) {
+    ForwardedCall(Call outer, ApiKey<?, ?> api, ForwardRequest request, Session session) {
         this.outer = outer;
         this.api = api;
         this.request = request;
@@ -29,7 +29,7 @@ final class ForwardedCall implements Call, Caller {
     }
 
     @Override
-    public ApiKey api() {
+    public ApiKey<?, ?> api() {
         return api;
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.routing;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.CallFailedException;
@@ -7,7 +8,6 @@ import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.net.PeerLinks;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.meta.model.Endpoint;
@@ -30,7 +30,8 @@ final class Forwarder {
         this.access = access;
     }
 
-    <T> CompletableFuture<Response<T>> forward(Endpoint to, Caller caller, Request<T> request, Target target) {
+    <T extends Message> CompletableFuture<Response<T>> forward(
+            Endpoint to, Caller caller, Request<T> request, Target target) {
         Principal user = caller.session().principal();
         // Only the name is forwarded, so the credentials are checked here.
         if (user == null ? access.modeOf(caller.session()) == Access.Mode.REQUIRE : user.in(access.image()) == null) {
@@ -48,14 +49,13 @@ final class Forwarder {
         int link = target.waitMs() == 0
                 ? SHORT_LINK
                 : SHORT_LINK + 1 + Math.floorMod(nextPoll.getAndIncrement(), POLL_LINKS);
-        return links.exchange(
+        return links.forward(
                 to.host(),
                 to.port(),
                 link,
-                ApiKey.FORWARD,
+                request.api(),
                 header,
                 request.payload(),
-                request.response(),
                 request.timeout().plusMillis(target.waitMs()));
     }
 }

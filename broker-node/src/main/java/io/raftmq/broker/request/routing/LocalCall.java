@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.routing;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A front end's request that this node serves itself. The response is copied to the heap by the thread that produces it. */
-final class LocalCall<T> implements Call {
+final class LocalCall<T extends Message> implements Call {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCall.class);
     private static final int OVERHEAD = 512;
 
@@ -55,7 +56,7 @@ final class LocalCall<T> implements Call {
     }
 
     @Override
-    public ApiKey api() {
+    public ApiKey<?, ?> api() {
         return request.api();
     }
 
@@ -112,7 +113,7 @@ final class LocalCall<T> implements Call {
         boolean delivered = false;
         try {
             if (finish()) {
-                delivered = result.complete(new Response<>(as(request.response(), header), copy(parts)));
+                delivered = result.complete(new Response<>(as(request.api().response(), header), copy(parts)));
             }
         } catch (IOException | RuntimeException e) {
             LOG.error("{}: the response cannot be read", this, e);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.routing;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
@@ -61,8 +62,8 @@ public final class RoutedApi implements BrokerApi {
     }
 
     @Override
-    public <T> CompletableFuture<Response<T>> call(Caller caller, Request<T> request) {
-        ApiKey api = request.api();
+    public <T extends Message> CompletableFuture<Response<T>> call(Caller caller, Request<T> request) {
+        ApiKey<?, ?> api = request.api();
         if (api.isBetweenNodes() || api == ApiKey.HANDSHAKE || api == ApiKey.AUTHENTICATE) {
             return CompletableFuture.failedFuture(
                     new CallFailedException(ErrorCode.FORBIDDEN, api + " is not available to front ends"));
@@ -117,7 +118,8 @@ public final class RoutedApi implements BrokerApi {
     }
 
     /** Sends a request to a node once. Cancelling the result drops the request where that is still possible. */
-    <T> CompletableFuture<Response<T>> send(int node, Caller caller, Request<T> request, Target target) {
+    <T extends Message> CompletableFuture<Response<T>> send(
+            int node, Caller caller, Request<T> request, Target target) {
         Node other = node == nodeId ? null : image.get().node(node).orElse(null);
         if (other != null && other.client().port() > 0) {
             return forwarder.forward(other.client(), caller, request, target);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.routing;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The attempts of one request to reach the node that can serve it. Owned by the caller's event loop. */
-final class RoutedCall<T> {
+final class RoutedCall<T extends Message> {
     private static final int RETRY_MS = 20;
     private static final int MAX_RETRY_MS = 200;
     private static final int CHECK_MS = 100;
@@ -111,7 +112,10 @@ final class RoutedCall<T> {
         }
         boolean timeLeft = deadline - now > TimeUnit.MILLISECONDS.toNanos(delayMs)
                 && now - firstFailureNanos < request.retryFor().toNanos();
-        if (timeLeft && caller.isOpen() && isTransient(failure) && (request.repeatable() || !unknown)) {
+        if (timeLeft
+                && caller.isOpen()
+                && isTransient(failure)
+                && (request.api().isRepeatable(request.header()) || !unknown)) {
             caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
             return;
         }

@@ -20,7 +20,7 @@ import io.raftmq.meta.model.MetadataImage;
  * guesser need not wait for that, so the next from his address get their challenge late: guessing takes many connections and
  * much time.
  */
-final class AuthenticateHandler implements ApiHandler {
+final class AuthenticateHandler implements ApiHandler<AuthenticateRequest> {
     static final int LATE_MS = 500;
     private static final int RETRY_MS = 100;
 
@@ -31,8 +31,8 @@ final class AuthenticateHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        String message = call.header(AuthenticateRequest.parser()).getMessage();
+    public void handle(Call call, AuthenticateRequest request) {
+        String message = request.getMessage();
         if (access.modeOf(call.caller().session()) == Access.Mode.OFF) {
             call.fail(
                     ErrorCode.UNKNOWN_API,

@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** HANDSHAKE: who this broker is, and its limits. Who says that it is a node is believed, since that gives it no more rights. */
-final class HandshakeHandler implements ApiHandler {
+final class HandshakeHandler implements ApiHandler<HandshakeRequest> {
     private static final int MAX_CLIENT_ID = 255;
 
     private final Supplier<Identity> identity;
@@ -26,8 +26,7 @@ final class HandshakeHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        HandshakeRequest request = call.header(HandshakeRequest.parser());
+    public void handle(Call call, HandshakeRequest request) {
         InvalidRequestException.require(
                 request.getClientId().length() <= MAX_CLIENT_ID, "client_id is longer than " + MAX_CLIENT_ID);
         call.caller().nameClient(request.getClientId());

@@ -9,7 +9,7 @@ import io.raftmq.client.wire.proto.InquireResponse;
 import java.util.function.Supplier;
 
 /** INQUIRE: tells a node that is not part of a cluster yet who this one is, and who founded its cluster. */
-final class InquireHandler implements ApiHandler {
+final class InquireHandler implements ApiHandler<InquireRequest> {
     private final Supplier<Identity> identity;
 
     InquireHandler(Supplier<Identity> identity) {
@@ -17,8 +17,7 @@ final class InquireHandler implements ApiHandler {
     }
 
     @Override
-    public void handle(Call call) {
-        call.header(InquireRequest.parser());
+    public void handle(Call call, InquireRequest request) {
         Identity own = identity.get();
         InquireResponse.Builder answer = InquireResponse.newBuilder()
                 .setFormed(own.isMember())

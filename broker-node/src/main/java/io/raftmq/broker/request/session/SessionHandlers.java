@@ -4,13 +4,12 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
-import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -19,11 +18,7 @@ public final class SessionHandlers {
     private SessionHandlers() {}
 
     public static void register(
-            Map<ApiKey, ApiHandler> table,
-            BrokerConfig config,
-            Supplier<Identity> identity,
-            Access access,
-            IntSupplier featureLevel) {
+            ApiTable table, BrokerConfig config, Supplier<Identity> identity, Access access, IntSupplier featureLevel) {
         table.put(
                 ApiKey.HANDSHAKE,
                 new HandshakeHandler(identity, featureLevel, config.net().maxFrameBytes()));
@@ -32,15 +27,15 @@ public final class SessionHandlers {
         table.put(ApiKey.INQUIRE, new InquireHandler(identity));
         table.put(
                 ApiKey.RECOVER,
-                call -> call.fail(
+                (call, request) -> call.fail(
                         ErrorCode.INVALID_ARGUMENT,
                         "node " + config.nodeId()
                                 + " is not waiting for a recovery: stop it, and run raftmq recover --wait there"));
     }
 
-    private static void ping(Call call) {
+    private static void ping(Call call, PingRequest request) {
         call.answer(
-                call.header(PingRequest.parser()).getWithVersion()
+                request.getWithVersion()
                         ? PingResponse.newBuilder()
                                 .setVersion(Build.CURRENT.fullVersion())
                                 .build()

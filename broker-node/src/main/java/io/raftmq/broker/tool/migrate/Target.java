@@ -1,7 +1,6 @@
 package io.raftmq.broker.tool.migrate;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.replica.runtime.MirrorGroups;
 import io.raftmq.client.Admin;
@@ -29,12 +28,9 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
-import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.client.wire.proto.SubscribeRequest;
-import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
-import io.raftmq.client.wire.proto.UnsubscribeResponse;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.record.FeatureLevel;
@@ -91,7 +87,8 @@ final class Target implements AutoCloseable {
     }
 
     /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
-    <T> Reply<T> call(TopicDescription topic, int partition, ApiKey api, MessageLite header, Parser<T> parser) {
+    <Q extends Message, T extends Message> Reply<T> call(
+            TopicDescription topic, int partition, ApiKey<Q, T> api, Q header) {
         if (isOffline(topic, partition)) {
             throw new MigrationException("partition " + partition + " of topic " + topic.name()
                     + " is offline: restore it from a backup, or delete the topic here");
@@ -102,7 +99,6 @@ final class Target implements AutoCloseable {
                 partition,
                 api,
                 uid -> header,
-                parser,
                 Duration.ZERO,
                 options.adminTimeout(),
                 () -> true)));
@@ -123,13 +119,7 @@ final class Target implements AutoCloseable {
                 .setPartition(partition)
                 .build();
         return Blocking.await(connections.send(
-                        route.leader(partition),
-                        leader,
-                        ApiKey.PRODUCE,
-                        request,
-                        batch,
-                        ProduceResponse.parser(),
-                        options.requestTimeout()))
+                        route.leader(partition), leader, ApiKey.PRODUCE, request, batch, options.requestTimeout()))
                 .header();
     }
 
@@ -138,7 +128,7 @@ final class Target implements AutoCloseable {
                 RegisterClassicGroupRequest.newBuilder().setGroup(group);
         topics.forEach(topic ->
                 request.addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic)));
-        call(ApiKey.REGISTER_CLASSIC_GROUP, request.build(), RegisterClassicGroupResponse.parser());
+        call(ApiKey.REGISTER_CLASSIC_GROUP, request.build());
     }
 
     /** Joins and leaves a shared group. Its first real consumer replaces the filters. */
@@ -152,19 +142,17 @@ final class Target implements AutoCloseable {
                 .setMode(GroupMode.SHARED);
         filters.forEach((topic, filter) -> request.addSubscriptions(
                 Subscription.newBuilder().setTopic(topic).setFilter(filter)));
-        call(ApiKey.SUBSCRIBE, request.build(), SubscribeResponse.parser());
+        call(ApiKey.SUBSCRIBE, request.build());
         call(
                 ApiKey.UNSUBSCRIBE,
                 UnsubscribeRequest.newBuilder()
                         .setGroup(group)
                         .setMember(checkpointGroup)
-                        .build(),
-                UnsubscribeResponse.parser());
+                        .build());
     }
 
-    private <T> void call(ApiKey api, MessageLite header, Parser<T> parser) {
-        Blocking.await(
-                new ClusterCalls(routes, connections, threads).call(api, header, parser, options.adminTimeout()));
+    private <Q extends Message, T extends Message> void call(ApiKey<Q, T> api, Q header) {
+        Blocking.await(new ClusterCalls(routes, connections, threads).call(api, header, options.adminTimeout()));
     }
 
     /** Creates the topic with one partition if it is missing. */

@@ -1,7 +1,6 @@
 package io.raftmq.broker.tool.migrate;
 
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.client.TopicDescription;
@@ -15,9 +14,7 @@ import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.proto.BatchRef;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
-import io.raftmq.client.wire.proto.ClassicQueueResponse;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
-import io.raftmq.client.wire.proto.CommitOffsetResponse;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.FetchRequest;
@@ -59,7 +56,7 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
                 .setTopicUid(topic.uid())
                 .setPartition(partition)
                 .build();
-        return call(ApiKey.FETCH_OFFSET, request, FetchOffsetResponse.parser()).header();
+        return call(ApiKey.FETCH_OFFSET, request).header();
     }
 
     /** The next offset that a group of either kind gets; -1 if it has no position. */
@@ -147,7 +144,7 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
                 .setOffset(offset)
                 .setMetadata(note)
                 .build();
-        call(ApiKey.COMMIT_OFFSET, request, CommitOffsetResponse.parser());
+        call(ApiKey.COMMIT_OFFSET, request);
     }
 
     /** The position after the copies; null if the partition already has that sequence number. */
@@ -207,10 +204,10 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
                 .setMaxBytes(maxBytes)
                 .setMaxWaitMs(1_000)
                 .build();
-        Reply<FetchResponse> reply = call(ApiKey.FETCH, request, FetchResponse.parser());
+        Reply<FetchResponse> reply = call(ApiKey.FETCH, request);
         // A node holds back readers of old messages while it is busy.
         for (int i = 0; i < 60 && reply.header().getBatchesCount() == 0; i++) {
-            reply = call(ApiKey.FETCH, request, FetchResponse.parser());
+            reply = call(ApiKey.FETCH, request);
         }
         List<Batch> batches = new ArrayList<>();
         int at = reply.payload().position();
@@ -236,11 +233,11 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
                 .setAction(ClassicAction.CLASSIC_OVERWRITE)
                 .setOffset(offset)
                 .build();
-        call(ApiKey.CLASSIC_QUEUE, request, ClassicQueueResponse.parser());
+        call(ApiKey.CLASSIC_QUEUE, request);
     }
 
-    private <T> Reply<T> call(ApiKey api, MessageLite header, Parser<T> parser) {
-        return target.call(topic, partition, api, header, parser);
+    private <Q extends Message, T extends Message> Reply<T> call(ApiKey<Q, T> api, Q header) {
+        return target.call(topic, partition, api, header);
     }
 
     @Override

@@ -61,13 +61,7 @@ public final class FenceWatch {
             config.otherInitialNodes().forEach(node -> addresses.add(new Endpoint(node.host(), node.clientPort())));
         }
         for (Endpoint address : addresses) {
-            var unused = links.call(
-                            address.host(),
-                            address.port(),
-                            ApiKey.HANDSHAKE,
-                            links.introduction(),
-                            HandshakeResponse.parser(),
-                            INTERVAL)
+            var unused = links.call(address.host(), address.port(), ApiKey.HANDSHAKE, links.introduction(), INTERVAL)
                     .thenAcceptAsync(this::heard, timer);
         }
     }

@@ -5,9 +5,7 @@ import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.PingRequest;
-import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.client.wire.proto.RecoverRequest;
-import io.raftmq.client.wire.proto.RecoverResponse;
 import io.raftmq.client.wire.proto.RecoverStep;
 import io.raftmq.client.wire.proto.RecoveryEntries;
 import io.raftmq.client.wire.proto.RecoveryGap;
@@ -36,13 +34,7 @@ public final class RemoteSurvivor implements Survivor {
 
     @Override
     public RecoveryStatus status() {
-        await(links.call(
-                address.host(),
-                address.port(),
-                ApiKey.PING,
-                PingRequest.getDefaultInstance(),
-                PingResponse.parser(),
-                PING_TIMEOUT));
+        await(links.call(address.host(), address.port(), ApiKey.PING, PingRequest.getDefaultInstance(), PING_TIMEOUT));
         return unpack(ask(step(RecoverStep.RECOVER_STATUS), new byte[0]), RecoveryStatus.parser());
     }
 
@@ -95,7 +87,6 @@ public final class RemoteSurvivor implements Survivor {
                         ApiKey.RECOVER,
                         request.build(),
                         ByteBuffer.wrap(payload),
-                        RecoverResponse.parser(),
                         TIMEOUT))
                 .payload();
     }

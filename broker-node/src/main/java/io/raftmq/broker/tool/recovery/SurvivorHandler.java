@@ -18,7 +18,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /** RECOVER in {@code raftmq recover --wait}: takes the requests from the event loops to the one thread that owns the store. */
-public final class SurvivorHandler implements ApiHandler {
+public final class SurvivorHandler implements ApiHandler<RecoverRequest> {
     private static final int MAX_WAITING = 4;
 
     private record Request(RecoverRequest header, byte[] payload, Call call) {}
@@ -26,8 +26,7 @@ public final class SurvivorHandler implements ApiHandler {
     private final BlockingQueue<Request> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
 
     @Override
-    public void handle(Call call) {
-        RecoverRequest header = call.header(RecoverRequest.parser());
+    public void handle(Call call, RecoverRequest header) {
         if (!waiting.offer(new Request(header, ByteBufUtil.getBytes(call.payload()), call))) {
             call.fail(ErrorCode.BUSY, "this node is still busy with earlier recovery requests");
         }

@@ -1,9 +1,6 @@
 package io.raftmq.broker.web.inprocess;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
-import io.raftmq.broker.access.Observation;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
@@ -40,7 +37,7 @@ final class ApiTransport implements Transport {
         this.figuresOnly = figuresOnly;
     }
 
-    <T> CompletableFuture<Response<T>> call(Request<T> request) {
+    <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
         if (figuresOnly && !isObservation(request)) {
             return CompletableFuture.failedFuture(new CallFailedException(
                     ErrorCode.FORBIDDEN,
@@ -52,15 +49,15 @@ final class ApiTransport implements Transport {
 
     private static boolean isObservation(Request<?> request) {
         Message header = request.header();
-        return Observation.includes(request.api(), () -> header)
+        return request.api().isObservation(() -> header)
                 && !(header instanceof MetadataRequest metadata && metadata.getAutoCreate());
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> send(
-            ApiKey key, MessageLite header, ByteBuffer payload, Parser<T> parser, Duration timeout) {
+    public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
+            ApiKey<Q, T> key, Q header, ByteBuffer payload, Duration timeout) {
         // A producer resends its batches itself, in order.
-        Request<T> request = Request.of(key, (Message) header, parser)
+        Request<T> request = Request.of(key, header)
                 .withPayload(payload)
                 .withTimeout(timeout)
                 .retryingFor(key == ApiKey.PRODUCE ? Duration.ZERO : RETRY_FOR);

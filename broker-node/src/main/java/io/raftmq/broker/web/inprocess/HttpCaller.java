@@ -1,5 +1,6 @@
 package io.raftmq.broker.web.inprocess;
 
+import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
@@ -28,12 +29,12 @@ record HttpCaller(InProcessClients shared, InProcessClients.Identity identity, E
     }
 
     @Override
-    public <T> CompletableFuture<Response<T>> call(Request<T> request) {
+    public <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
         return shared.transport(identity, loop, () -> true).call(request);
     }
 
     @Override
-    public <T> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
+    public <T extends Message> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
         return shared.transport(identity, loop, () -> isOpen() && wanted.getAsBoolean())
                 .call(request);
     }

@@ -54,7 +54,7 @@ public final class UserClient {
     }
 
     /** A request of the native protocol, from any thread. Fails with {@link CallFailedException}. */
-    public <T> CompletableFuture<Response<T>> call(Request<T> request) {
+    public <T extends com.google.protobuf.Message> CompletableFuture<Response<T>> call(Request<T> request) {
         return shared.transport(identity, open).call(request);
     }
 

@@ -2,12 +2,9 @@ package io.raftmq.broker.request.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.access.Observation;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ScrubRequest;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Lists the exceptions, so that a new API is closed to observers and audited unless somebody decides otherwise. */
@@ -34,19 +31,21 @@ class ApiKindsTest {
     @Test
     void observersGetOnlyFiguresAndNames() {
         ScrubRequest start = ScrubRequest.newBuilder().setStart(true).build();
-        assertThat(Stream.of(ApiKey.values()).filter(api -> Observation.includes(api, () -> start)))
+        assertThat(ApiKey.values().stream()
+                        .filter(api -> api.isObservation(() -> start))
+                        .map(ApiKey::name))
                 .containsExactlyInAnyOrderElementsOf(apis(OBSERVED));
     }
 
     @Test
     void everyOtherRequestOfAClientIsAudited() {
-        assertThat(Stream.of(ApiKey.values()).filter(api -> !api.isBetweenNodes() && !AuditedApis.includes(api)))
+        assertThat(ApiKey.values().stream()
+                        .filter(api -> !api.isBetweenNodes() && !api.isAudited())
+                        .map(ApiKey::name))
                 .containsExactlyInAnyOrderElementsOf(apis(OBSERVED + OTHER_READS + DATA));
     }
 
-    private static List<ApiKey> apis(String names) {
-        return Arrays.stream(names.strip().split("\\s+", -1))
-                .map(ApiKey::valueOf)
-                .toList();
+    private static List<String> apis(String names) {
+        return List.of(names.strip().split("\\s+", -1));
     }
 }

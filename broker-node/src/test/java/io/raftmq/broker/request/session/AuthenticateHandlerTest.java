@@ -7,8 +7,8 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
-import io.raftmq.broker.request.ApiTable;
 import io.raftmq.broker.request.Dispatcher;
+import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AuthenticateRequest;
@@ -22,7 +22,6 @@ import io.raftmq.store.EventLoops;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +42,7 @@ class AuthenticateHandlerTest {
     @BeforeEach
     void start() throws Exception {
         access.serve(metadata());
-        ApiTable table = ApiTable.of(Map.of(ApiKey.AUTHENTICATE, new AuthenticateHandler(access)));
+        ApiTable table = new ApiTable().put(ApiKey.AUTHENTICATE, new AuthenticateHandler(access));
         BrokerConfig.Net settings = new BrokerConfig.Net(64 << 10, 10, 10, Duration.ofMinutes(1), 16, 1 << 20, 4 << 20);
         server = new WireServer(
                 "127.0.0.1", 0, settings, PortTls.off(), loops, new Dispatcher(table, address -> true, access));

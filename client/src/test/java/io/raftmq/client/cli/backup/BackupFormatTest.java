@@ -240,7 +240,7 @@ class BackupFormatTest {
         Fault metadata = new Fault.Respond(BackupMetadataResponse.newBuilder()
                 .setCluster(manifest.getCluster())
                 .build());
-        Map<ApiKey, Fault> responses =
+        Map<ApiKey<?, ?>, Fault> responses =
                 Map.of(ApiKey.BACKUP_METADATA, metadata, ApiKey.RESTORE_SURVEY, Fault.refuse(ErrorCode.UNKNOWN_API));
         RestorePlan.Options options =
                 new RestorePlan.Options("orders", List.of(), null, null, null, false, false, false);

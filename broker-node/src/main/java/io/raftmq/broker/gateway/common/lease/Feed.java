@@ -7,7 +7,6 @@ import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
-import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -101,10 +100,7 @@ final class Feed {
             return CompletableFuture.completedFuture(false);
         }
         ReceiveRequest watch = request(version, part.source).setWatch(true).build();
-        return client.poll(
-                        Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
-                                .asRepeatable(),
-                        () -> true)
+        return client.poll(Request.of(ApiKey.RECEIVE, watch), () -> true)
                 .handle((response, thrown) -> thrown == null || isFinal(Futures.code(thrown), version));
     }
 
@@ -181,10 +177,7 @@ final class Feed {
                 .setMaxWaitMs(like.getKeepUnmatched() ? KEEPING_WAIT_MS : WATCH_MS)
                 .build();
         var unused = client.later(delayMs, () -> {
-            var ignored = client.poll(
-                            Request.of(ApiKey.RECEIVE, watch, ReceiveResponse.parser())
-                                    .retryingFor(Duration.ZERO),
-                            () -> true)
+            var ignored = client.poll(Request.of(ApiKey.RECEIVE, watch).retryingFor(Duration.ZERO), () -> true)
                     .whenComplete((response, thrown) -> {
                         watched.remove(source);
                         if (thrown == null) {

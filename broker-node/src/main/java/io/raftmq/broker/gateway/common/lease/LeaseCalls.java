@@ -5,10 +5,8 @@ import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AckRequest;
-import io.raftmq.client.wire.proto.AckResponse;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
-import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -132,7 +130,7 @@ public final class LeaseCalls {
                     .addAllRuns(runs)
                     .setExact(key.kind == Kind.ACK_EXACT)
                     .build();
-            return client.call(Request.of(ApiKey.ACK, ack, AckResponse.parser()).asRepeatable())
+            return client.call(Request.of(ApiKey.ACK, ack))
                     .thenApply(response -> response.header().getResultsList());
         }
         ChangeInvisibleRequest change = ChangeInvisibleRequest.newBuilder()
@@ -148,8 +146,7 @@ public final class LeaseCalls {
                 .setByPolicy(key.kind == Kind.RETRY_BY_POLICY || key.kind == Kind.DEAD_LETTER)
                 .setReject(key.kind == Kind.DEAD_LETTER)
                 .build();
-        return client.call(Request.of(ApiKey.CHANGE_INVISIBLE, change, ChangeInvisibleResponse.parser())
-                        .asRepeatable())
+        return client.call(Request.of(ApiKey.CHANGE_INVISIBLE, change))
                 .thenApply(response -> response.header().getResultsList());
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common.lease;
 
+import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
@@ -24,10 +25,10 @@ public interface LeaseClient {
     GatewayServices node();
 
     /** A native request as this client. It is carried out even if the client disconnects. */
-    <T> CompletableFuture<Response<T>> call(Request<T> request);
+    <T extends Message> CompletableFuture<Response<T>> call(Request<T> request);
 
     /** A native long poll, which is dropped once it is no longer {@code wanted}. That is asked from other threads. */
-    <T> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted);
+    <T extends Message> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted);
 
     default MetadataImage image() {
         return node().api().image();

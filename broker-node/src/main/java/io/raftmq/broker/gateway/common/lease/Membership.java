@@ -8,14 +8,11 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
-import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.GroupSettings;
 import io.raftmq.client.wire.proto.SubscribeRequest;
-import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
-import io.raftmq.client.wire.proto.UnsubscribeResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
@@ -199,9 +196,7 @@ final class Membership {
                 .setGroup(group)
                 .setMember(member)
                 .build();
-        return client.call(Request.of(ApiKey.UNSUBSCRIBE, request, UnsubscribeResponse.parser())
-                        .asRepeatable())
-                .handle((done, thrown) -> true);
+        return client.call(Request.of(ApiKey.UNSUBSCRIBE, request)).handle((done, thrown) -> true);
     }
 
     /** Requests leave in turn, so that an older one cannot undo a newer one. */
@@ -296,8 +291,7 @@ final class Membership {
         }
         subscriptions.forEach((topic, filter) -> request.addSubscriptions(
                 Subscription.newBuilder().setTopic(topic).setFilter(filter)));
-        return client.call(Request.of(ApiKey.SUBSCRIBE, request.build(), SubscribeResponse.parser())
-                        .asRepeatable())
+        return client.call(Request.of(ApiKey.SUBSCRIBE, request.build()))
                 .thenCompose(response -> {
                     String former = member.equals(name) ? null : name;
                     name = member;
@@ -335,10 +329,7 @@ final class Membership {
                 .setChange(GroupSettings.newBuilder().setMaxAttempts(profile.newGroupAttempts()))
                 .build();
         return client.node()
-                .callAsNode(
-                        client.loop(),
-                        Request.of(ApiKey.ALTER_GROUP, request, AlterGroupResponse.parser())
-                                .asRepeatable())
+                .callAsNode(client.loop(), Request.of(ApiKey.ALTER_GROUP, request))
                 .thenApply(altered -> {
                     needsAttempts = false;
                     return true;

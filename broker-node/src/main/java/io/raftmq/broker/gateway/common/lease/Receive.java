@@ -219,7 +219,7 @@ public final class Receive {
                 .setTerms(consumer.profile().expiry())
                 .build();
         var unused = client.poll(
-                        Request.of(ApiKey.RECEIVE, request, ReceiveResponse.parser())
+                        Request.of(ApiKey.RECEIVE, request)
                                 .withTimeout(TIMEOUT)
                                 .retryingFor(leftMs <= 0 && failures.size() == 1 ? ONE_RETRY : Duration.ZERO),
                         this::isWanted)

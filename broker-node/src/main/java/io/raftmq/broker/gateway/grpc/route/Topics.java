@@ -10,7 +10,6 @@ import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.MetadataRequest;
-import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Optional;
@@ -60,15 +59,13 @@ public final class Topics {
                     .addTopics(name)
                     .setAutoCreate(true)
                     .build();
-            return client.call(Request.of(ApiKey.METADATA, create, MetadataResponse.parser()))
-                    .thenCompose(response -> {
-                        String refusal = response.header().getTopics(0).getErrorMessage();
-                        if (!refusal.isEmpty()) {
-                            throw new StatusException(
-                                    Code.TOPIC_NOT_FOUND, "topic " + name + " cannot be created: " + refusal);
-                        }
-                        return existing(client, name);
-                    });
+            return client.call(Request.of(ApiKey.METADATA, create)).thenCompose(response -> {
+                String refusal = response.header().getTopics(0).getErrorMessage();
+                if (!refusal.isEmpty()) {
+                    throw new StatusException(Code.TOPIC_NOT_FOUND, "topic " + name + " cannot be created: " + refusal);
+                }
+                return existing(client, name);
+            });
         });
     }
 

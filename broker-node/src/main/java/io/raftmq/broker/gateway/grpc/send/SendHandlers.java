@@ -24,8 +24,6 @@ import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
-import io.raftmq.client.wire.proto.CancelTimerResponse;
-import io.raftmq.client.wire.proto.EndTransactionResponse;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionEnded;
@@ -71,9 +69,7 @@ public final class SendHandlers {
                             .setPartition(handle.partition())
                             .setHeldId(handle.position())
                             .build();
-                    return rpc.client()
-                            .call(Request.of(ApiKey.CANCEL_TIMER, cancel, CancelTimerResponse.parser())
-                                    .asRepeatable());
+                    return rpc.client().call(Request.of(ApiKey.CANCEL_TIMER, cancel));
                 })
                 .thenApply(response -> {
                     String id = Handle.messageId(request.getRecallHandle());
@@ -118,22 +114,20 @@ public final class SendHandlers {
                         .setDecision(decision)
                         .setCheck(check))
                 .build();
-        return client.call(Request.of(ApiKey.END_TRANSACTION, request, EndTransactionResponse.parser())
-                        .asRepeatable())
-                .thenCompose(response -> {
-                    TransactionEnded result = response.header().getResults(0);
-                    if (result.getError() == 0) {
-                        return CompletableFuture.completedFuture(Statuses.ONLY_OK);
-                    }
-                    // A local transaction that has committed stays so, however long the check took. A late rollback may
-                    // come from a check that ran before the local transaction ended.
-                    if (result.getError() == ErrorCode.STALE_CHECK.id()
-                            && decision == TransactionDecision.TRANSACTION_COMMIT
-                            && check != 0) {
-                        return end(client, topic, handle, decision, 0);
-                    }
-                    throw refusal(topic, result);
-                });
+        return client.call(Request.of(ApiKey.END_TRANSACTION, request)).thenCompose(response -> {
+            TransactionEnded result = response.header().getResults(0);
+            if (result.getError() == 0) {
+                return CompletableFuture.completedFuture(Statuses.ONLY_OK);
+            }
+            // A local transaction that has committed stays so, however long the check took. A late rollback may
+            // come from a check that ran before the local transaction ended.
+            if (result.getError() == ErrorCode.STALE_CHECK.id()
+                    && decision == TransactionDecision.TRANSACTION_COMMIT
+                    && check != 0) {
+                return end(client, topic, handle, decision, 0);
+            }
+            throw refusal(topic, result);
+        });
     }
 
     private static StatusException refusal(Topic topic, TransactionEnded result) {

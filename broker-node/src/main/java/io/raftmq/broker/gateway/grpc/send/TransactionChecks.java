@@ -144,7 +144,7 @@ public final class TransactionChecks implements AutoCloseable {
                 .setProducerGroup(topic.name())
                 .setMaxChecks(MAX_CHECKS)
                 .build();
-        return client.call(Request.of(ApiKey.CHECK_TRANSACTIONS, request, CheckTransactionsResponse.parser())
+        return client.call(Request.of(ApiKey.CHECK_TRANSACTIONS, request)
                         .withTimeout(TIMEOUT)
                         .retryingFor(Duration.ZERO))
                 .thenCompose(response -> response.header().getChecksCount() == 0

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.grpc.session;
 
+import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.raftmq.broker.access.Principal;
@@ -137,12 +138,12 @@ public final class Client implements LeaseClient {
     }
 
     @Override
-    public <T> CompletableFuture<Response<T>> call(Request<T> request) {
+    public <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
         return server().node().api().call(caller, request);
     }
 
     @Override
-    public <T> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
+    public <T extends Message> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
         return server().node().api().call(newCaller(() -> open && wanted.getAsBoolean()), request);
     }
 

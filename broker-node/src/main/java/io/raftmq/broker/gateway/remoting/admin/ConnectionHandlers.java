@@ -15,7 +15,6 @@ import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
-import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
@@ -98,23 +97,20 @@ final class ConnectionHandlers {
     private static CompletableFuture<List<ClientDirectory.Member>> nativeMembers(Exchange exchange, String group) {
         DescribeGroupRequest header =
                 DescribeGroupRequest.newBuilder().setGroup(group).build();
-        return exchange.call(Request.of(ApiKey.DESCRIBE_GROUP, header, DescribeGroupResponse.parser())
-                        .asRepeatable())
-                .thenApply(response -> {
-                    GatewayConsumer consumer = GatewayConsumer.newBuilder()
-                            .setConsumeType("CONSUME_PASSIVELY")
-                            .setBroadcast(response.header().getMode() == GroupMode.BROADCAST)
-                            .addAllSubscriptions(response.header().getSubscriptionsList().stream()
-                                    .map(ConnectionHandlers::fromNative)
-                                    .toList())
-                            .build();
-                    GatewayClient.Builder client =
-                            GatewayClient.newBuilder().setLanguage("OTHER").setVersion(Integer.MAX_VALUE);
-                    return response.header().getMembersList().stream()
-                            .map(id ->
-                                    new ClientDirectory.Member(client.setId(id).build(), consumer))
-                            .toList();
-                });
+        return exchange.call(Request.of(ApiKey.DESCRIBE_GROUP, header)).thenApply(response -> {
+            GatewayConsumer consumer = GatewayConsumer.newBuilder()
+                    .setConsumeType("CONSUME_PASSIVELY")
+                    .setBroadcast(response.header().getMode() == GroupMode.BROADCAST)
+                    .addAllSubscriptions(response.header().getSubscriptionsList().stream()
+                            .map(ConnectionHandlers::fromNative)
+                            .toList())
+                    .build();
+            GatewayClient.Builder client =
+                    GatewayClient.newBuilder().setLanguage("OTHER").setVersion(Integer.MAX_VALUE);
+            return response.header().getMembersList().stream()
+                    .map(id -> new ClientDirectory.Member(client.setId(id).build(), consumer))
+                    .toList();
+        });
     }
 
     private static GatewaySubscription fromNative(io.raftmq.client.wire.proto.Subscription subscription) {

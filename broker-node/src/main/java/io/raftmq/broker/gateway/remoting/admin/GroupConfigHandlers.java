@@ -12,9 +12,7 @@ import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
-import io.raftmq.client.wire.proto.AlterGroupResponse;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
-import io.raftmq.client.wire.proto.DeleteGroupResponse;
 import io.raftmq.client.wire.proto.GroupSettings;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
@@ -76,8 +74,7 @@ final class GroupConfigHandlers {
                 .setChange(change)
                 .setDeclare(true)
                 .build();
-        return exchange.call(Request.of(ApiKey.ALTER_GROUP, header, AlterGroupResponse.parser())
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.ALTER_GROUP, header))
                 .thenApply(altered -> exchange.request().success());
     }
 
@@ -94,8 +91,7 @@ final class GroupConfigHandlers {
                 .setGroup(exchange.request().text("groupName"))
                 .build();
         return TopicChangeHandlers.unless(
-                        ErrorCode.UNKNOWN_GROUP,
-                        exchange.call(Request.of(ApiKey.DELETE_GROUP, header, DeleteGroupResponse.parser())))
+                        ErrorCode.UNKNOWN_GROUP, exchange.call(Request.of(ApiKey.DELETE_GROUP, header)))
                 .thenApply(deleted -> exchange.request().success());
     }
 

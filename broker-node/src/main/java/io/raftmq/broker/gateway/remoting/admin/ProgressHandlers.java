@@ -90,8 +90,7 @@ final class ProgressHandlers {
                 .setLatest(true)
                 .setWithTimes(true)
                 .build();
-        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, header, ListOffsetsResponse.parser())
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, header))
                 .thenApply(response -> bounds(TopicNames.toClient(topic.name()), partition, response.header()));
     }
 

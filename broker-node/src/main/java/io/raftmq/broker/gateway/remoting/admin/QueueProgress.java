@@ -33,8 +33,7 @@ record QueueProgress(
                 .setPartition(partition)
                 .setWithTime(true)
                 .build();
-        return exchange.call(Request.of(ApiKey.FETCH_OFFSET, header, FetchOffsetResponse.parser())
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.FETCH_OFFSET, header))
                 .thenApply(response -> of(partition, response.header()));
     }
 

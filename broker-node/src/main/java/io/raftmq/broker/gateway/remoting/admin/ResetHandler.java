@@ -19,7 +19,6 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
-import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -89,18 +88,16 @@ final class ResetHandler implements CommandHandler {
         ListOffsetsRequest.Builder at =
                 ListOffsetsRequest.newBuilder().setTopicUid(topic.uid()).setPartition(partition);
         ListOffsetsRequest header = (timeMs == TO_THE_END ? at.setLatest(true) : at.setTimeMs(timeMs)).build();
-        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, header, ListOffsetsResponse.parser())
-                        .asRepeatable())
-                .thenApply(response -> {
-                    ListOffsetsResponse found = response.header();
-                    if (given >= 0 && (given < found.getLogStartOffset() || given > found.getEndOffset())) {
-                        throw new RefusedException(
-                                ResponseCode.INVALID_PARAMETER,
-                                "offset " + given + " is outside queue " + partition + " of topic " + topic.name()
-                                        + ", which spans " + found.getLogStartOffset() + " to " + found.getEndOffset());
-                    }
-                    return given >= 0 ? given : found.getOffset();
-                });
+        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, header)).thenApply(response -> {
+            ListOffsetsResponse found = response.header();
+            if (given >= 0 && (given < found.getLogStartOffset() || given > found.getEndOffset())) {
+                throw new RefusedException(
+                        ResponseCode.INVALID_PARAMETER,
+                        "offset " + given + " is outside queue " + partition + " of topic " + topic.name()
+                                + ", which spans " + found.getLogStartOffset() + " to " + found.getEndOffset());
+            }
+            return given >= 0 ? given : found.getOffset();
+        });
     }
 
     /** Unless forced, a group is only moved back. A request for one queue has no such flag. */
@@ -113,9 +110,8 @@ final class ResetHandler implements CommandHandler {
                 .setPartition(partition)
                 .setOffset(offset)
                 .build();
-        Supplier<CompletableFuture<Long>> reset =
-                () -> exchange.call(Request.of(ApiKey.RESET_OFFSET, header, ResetOffsetResponse.parser()))
-                        .thenApply(response -> response.header().getOffset());
+        Supplier<CompletableFuture<Long>> reset = () -> exchange.call(Request.of(ApiKey.RESET_OFFSET, header))
+                .thenApply(response -> response.header().getOffset());
         if (request.isTrue("isForce") || request.integer("queueId", -1) >= 0) {
             return reset.get();
         }

@@ -14,11 +14,8 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
-import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
-import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
-import io.raftmq.client.wire.proto.DeleteTopicResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.Topic;
@@ -94,10 +91,7 @@ final class TopicChangeHandlers {
                 .find(exchange, name)
                 .thenCompose(known -> known.isPresent()
                         ? CompletableFuture.completedFuture(true)
-                        : unless(
-                                ErrorCode.TOPIC_EXISTS,
-                                exchange.call(Request.of(ApiKey.CREATE_TOPIC, create, CreateTopicResponse.parser())
-                                        .asRepeatable())))
+                        : unless(ErrorCode.TOPIC_EXISTS, exchange.call(Request.of(ApiKey.CREATE_TOPIC, create))))
                 .thenCompose(exists -> catalog.catchUp(exchange))
                 .thenCompose(image ->
                         grow(exchange, image.topic(create.getName()).orElseThrow(() -> Topics.missing(name)), queues));
@@ -116,8 +110,7 @@ final class TopicChangeHandlers {
                 .setName(topic.name())
                 .setPartitions(queues)
                 .build();
-        return exchange.call(Request.of(ApiKey.ALTER_TOPIC, alter, AlterTopicResponse.parser())
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.ALTER_TOPIC, alter))
                 .thenApply(altered -> exchange.request().success());
     }
 
@@ -126,9 +119,7 @@ final class TopicChangeHandlers {
         DeleteTopicRequest delete = DeleteTopicRequest.newBuilder()
                 .setName(TopicNames.toNative(exchange.request().text("topic")))
                 .build();
-        return unless(
-                        ErrorCode.UNKNOWN_TOPIC,
-                        exchange.call(Request.of(ApiKey.DELETE_TOPIC, delete, DeleteTopicResponse.parser())))
+        return unless(ErrorCode.UNKNOWN_TOPIC, exchange.call(Request.of(ApiKey.DELETE_TOPIC, delete)))
                 .thenApply(deleted -> exchange.request().success());
     }
 

@@ -244,10 +244,7 @@ final class GroupReporter {
 
     private CompletableFuture<RegisterClassicGroupResponse> register(RegisterClassicGroupRequest request) {
         return context.node()
-                .callAsNode(
-                        loop,
-                        Request.of(ApiKey.REGISTER_CLASSIC_GROUP, request, RegisterClassicGroupResponse.parser())
-                                .asRepeatable())
+                .callAsNode(loop, Request.of(ApiKey.REGISTER_CLASSIC_GROUP, request))
                 .thenApply(response -> response.header());
     }
 }

@@ -8,7 +8,6 @@ import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
-import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.meta.model.Topic;
@@ -79,15 +78,13 @@ final class OffsetHandlers {
     private static CompletableFuture<Long> earliestTime(Exchange exchange, Topic topic) {
         return bounds(exchange, topic)
                 .thenCompose(bounds -> exchange.call(Request.of(
-                                ApiKey.FETCH,
-                                FetchRequest.newBuilder()
-                                        .setTopicUid(topic.uid())
-                                        .setPartition(exchange.request().integer("queueId"))
-                                        .setOffset(bounds.getLogStartOffset())
-                                        .setMaxBytes(1)
-                                        .build(),
-                                FetchResponse.parser())
-                        .asRepeatable()))
+                        ApiKey.FETCH,
+                        FetchRequest.newBuilder()
+                                .setTopicUid(topic.uid())
+                                .setPartition(exchange.request().integer("queueId"))
+                                .setOffset(bounds.getLogStartOffset())
+                                .setMaxBytes(1)
+                                .build())))
                 .thenApply(response -> response.header().getBatchesCount() == 0
                         ? NO_TIME
                         : response.header().getBatches(0).getStoreTimeMs());
@@ -99,8 +96,6 @@ final class OffsetHandlers {
 
     static CompletableFuture<ListOffsetsResponse> list(Exchange exchange, Topic topic, ListOffsetsRequest.Builder at) {
         at.setTopicUid(topic.uid()).setPartition(exchange.request().integer("queueId"));
-        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, at.build(), ListOffsetsResponse.parser())
-                        .asRepeatable())
-                .thenApply(response -> response.header());
+        return exchange.call(Request.of(ApiKey.LIST_OFFSETS, at.build())).thenApply(response -> response.header());
     }
 }

@@ -124,10 +124,9 @@ final class PullHandler implements CommandHandler {
                 .build();
         long sentNanos = System.nanoTime();
         return pull.exchange()
-                .call(Request.of(ApiKey.FETCH, fetch, FetchResponse.parser())
+                .call(Request.of(ApiKey.FETCH, fetch)
                         .withTimeout(PullPositions.TIMEOUT)
-                        .retryingFor(PullPositions.TIMEOUT)
-                        .asRepeatable())
+                        .retryingFor(PullPositions.TIMEOUT))
                 .thenCompose(response ->
                         fetched(pull, response, topic, key, System.nanoTime() - sentNanos >= PARKED.toNanos()));
     }

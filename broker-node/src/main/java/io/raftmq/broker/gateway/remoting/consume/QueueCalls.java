@@ -78,9 +78,7 @@ final class QueueCalls {
             throw new CallFailedException(
                     ErrorCode.TIMED_OUT, "queue " + request.getPartition() + " is busy or has no leader");
         }
-        return exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request, ClassicQueueResponse.parser())
-                        .withTimeout(Duration.ofNanos(left))
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request).withTimeout(Duration.ofNanos(left)))
                 .thenApply(response -> response.header())
                 .exceptionallyCompose(thrown -> {
                     if (Futures.code(thrown) != ErrorCode.BUSY) {

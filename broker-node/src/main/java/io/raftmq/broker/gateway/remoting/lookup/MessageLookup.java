@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.lookup;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
@@ -9,7 +10,6 @@ import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
-import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.TraceMessageRequest;
 import io.raftmq.client.wire.proto.TraceMessageResponse;
 import io.raftmq.client.wire.proto.TracedState;
@@ -106,7 +106,7 @@ public final class MessageLookup {
                 .setPartition(id.partition())
                 .setLatest(true)
                 .build();
-        return call(Request.of(ApiKey.LIST_OFFSETS, request, ListOffsetsResponse.parser()))
+        return call(Request.of(ApiKey.LIST_OFFSETS, request))
                 .thenCompose(bounds -> trace(
                         topic,
                         id,
@@ -119,13 +119,11 @@ public final class MessageLookup {
                 .setPartition(id.partition())
                 .setMaxGroups(1);
         return call(Request.of(
-                ApiKey.TRACE_MESSAGE,
-                (id.held() ? request.setHeldId(position) : request.setOffset(position)).build(),
-                TraceMessageResponse.parser()));
+                ApiKey.TRACE_MESSAGE, (id.held() ? request.setHeldId(position) : request.setOffset(position)).build()));
     }
 
-    private <T> CompletableFuture<Response<T>> call(Request<T> request) {
-        Request<T> bounded = request.withTimeout(TIMEOUT).asRepeatable();
+    private <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
+        Request<T> bounded = request.withTimeout(TIMEOUT);
         return asNode ? exchange.callAsNode(bounded) : exchange.call(bounded);
     }
 

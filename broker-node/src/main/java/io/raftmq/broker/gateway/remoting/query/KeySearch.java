@@ -63,8 +63,7 @@ final class KeySearch {
     private CompletableFuture<Boolean> page(int partition, long from) {
         FindMessagesRequest header =
                 query.toBuilder().setPartition(partition).setFromOffset(from).build();
-        return exchange.call(Request.of(ApiKey.FIND_MESSAGES, header, FindMessagesResponse.parser())
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.FIND_MESSAGES, header))
                 .thenCompose(response -> collect(partition, response)
                         .thenCompose(wantsMore -> wantsMore
                                         && !ended

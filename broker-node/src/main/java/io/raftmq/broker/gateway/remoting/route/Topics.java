@@ -11,7 +11,6 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
-import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
@@ -103,8 +102,7 @@ public final class Topics {
         if (running != null) {
             return running;
         }
-        var unused = exchange.callAsNode(Request.of(ApiKey.CREATE_TOPIC, request, CreateTopicResponse.parser())
-                        .asRepeatable())
+        var unused = exchange.callAsNode(Request.of(ApiKey.CREATE_TOPIC, request))
                 .whenComplete((response, thrown) -> {
                     creating.remove(request.getName());
                     if (thrown == null || Futures.code(thrown) == ErrorCode.TOPIC_EXISTS) {
@@ -118,7 +116,7 @@ public final class Topics {
 
     private static CompletableFuture<Optional<Topic>> refresh(Exchange exchange, String name) {
         Request<MetadataResponse> request = Request.of(
-                ApiKey.METADATA, MetadataRequest.newBuilder().addTopics(name).build(), MetadataResponse.parser());
+                ApiKey.METADATA, MetadataRequest.newBuilder().addTopics(name).build());
         long deadlineNanos = System.nanoTime() + request.timeout().toNanos();
         return new MetadataCatchUp(
                         name,

@@ -12,7 +12,6 @@ import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
-import io.raftmq.client.wire.proto.EndTransactionResponse;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionEnded;
@@ -106,9 +105,7 @@ final class EndTransactionHandler implements CommandHandler {
                 .setProducerGroup(exchange.request().text("producerGroup"))
                 .addEnds(end)
                 .build();
-        return exchange.call(Request.of(ApiKey.END_TRANSACTION, header, EndTransactionResponse.parser())
-                        .withTimeout(TIMEOUT)
-                        .asRepeatable())
+        return exchange.call(Request.of(ApiKey.END_TRANSACTION, header).withTimeout(TIMEOUT))
                 .thenCompose(response -> {
                     TransactionEnded result = response.header().getResults(0);
                     boolean stale = result.getError() == ErrorCode.STALE_CHECK.id();

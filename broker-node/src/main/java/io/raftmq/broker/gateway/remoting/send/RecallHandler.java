@@ -10,7 +10,6 @@ import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
-import io.raftmq.client.wire.proto.CancelTimerResponse;
 import io.raftmq.meta.model.Topic;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,18 +42,16 @@ final class RecallHandler implements CommandHandler {
                 .setPartition(handle.partition())
                 .setHeldId(handle.heldId())
                 .build();
-        return exchange.call(Request.of(ApiKey.CANCEL_TIMER, request, CancelTimerResponse.parser())
-                        .asRepeatable())
-                .thenApply(response -> {
-                    if (!response.header().getCancelled()) {
-                        throw new RefusedException(
-                                ResponseCode.ILLEGAL_OPERATION,
-                                "message " + RefusedException.quote(handle.messageId()) + " of topic " + topic.name()
-                                        + " cannot be recalled: it has been delivered");
-                    }
-                    return exchange.request()
-                            .success()
-                            .withFields(Map.of("msgId", handle.messageId(), "MSG_REGION", "DefaultRegion"));
-                });
+        return exchange.call(Request.of(ApiKey.CANCEL_TIMER, request)).thenApply(response -> {
+            if (!response.header().getCancelled()) {
+                throw new RefusedException(
+                        ResponseCode.ILLEGAL_OPERATION,
+                        "message " + RefusedException.quote(handle.messageId()) + " of topic " + topic.name()
+                                + " cannot be recalled: it has been delivered");
+            }
+            return exchange.request()
+                    .success()
+                    .withFields(Map.of("msgId", handle.messageId(), "MSG_REGION", "DefaultRegion"));
+        });
     }
 }

@@ -152,8 +152,7 @@ final class TransactionChecks {
                 .api()
                 .call(
                         context.node().admittedCaller(loop, context.open(), principal),
-                        Request.of(ApiKey.CHECK_TRANSACTIONS, request, CheckTransactionsResponse.parser())
-                                .retryingFor(Duration.ZERO))
+                        Request.of(ApiKey.CHECK_TRANSACTIONS, request).retryingFor(Duration.ZERO))
                 .thenCompose(response -> new Delivery(topic, due, response, producers).from(0));
     }
 

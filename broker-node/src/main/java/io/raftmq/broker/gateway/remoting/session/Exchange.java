@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.session;
 
+import com.google.protobuf.Message;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.api.LocalCaller;
@@ -65,7 +66,7 @@ public final class Exchange {
     }
 
     /** Makes a native request with the client's permissions and quotas. */
-    public <T> CompletableFuture<Response<T>> call(Request<T> nativeRequest) {
+    public <T extends Message> CompletableFuture<Response<T>> call(Request<T> nativeRequest) {
         LocalCaller caller = new LocalCaller(
                 connection.loop(),
                 connection.remote().getAddress(),
@@ -77,7 +78,7 @@ public final class Exchange {
     }
 
     /** Makes a native request with all permissions. The handler has checked what the client needs for it. */
-    public <T> CompletableFuture<Response<T>> callAsNode(Request<T> nativeRequest) {
+    public <T extends Message> CompletableFuture<Response<T>> callAsNode(Request<T> nativeRequest) {
         return node.api().call(node.nodeCaller(connection.loop()), nativeRequest);
     }
 

@@ -21,7 +21,6 @@ import io.raftmq.client.MessageId;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
-import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -166,8 +165,7 @@ public final class DeadLetterActions {
         long resent = 0;
         for (TakeDeadLettersRequest.Builder take : requests.values()) {
             resent += request.client()
-                    .call(Request.of(ApiKey.RESEND_DEAD_LETTERS, take.build(), TakeDeadLettersResponse.parser())
-                            .asRepeatable())
+                    .call(Request.of(ApiKey.RESEND_DEAD_LETTERS, take.build()))
                     .get(30, TimeUnit.SECONDS)
                     .header()
                     .getTaken();

@@ -66,8 +66,7 @@ final class OutstandingPage {
                     .setPartition(each.partition())
                     .build();
             FetchOffsetResponse progress = request.client()
-                    .call(Request.of(ApiKey.FETCH_OFFSET, fetch, FetchOffsetResponse.parser())
-                            .asRepeatable())
+                    .call(Request.of(ApiKey.FETCH_OFFSET, fetch))
                     .get(10, TimeUnit.SECONDS)
                     .header();
             if (progress.hasShared() && progress.getShared().getOldestOutstanding() >= 0) {

@@ -57,9 +57,8 @@ final class Tail {
                 .setOffset(offset)
                 .setMaxBytes(PARTITION_BYTES)
                 .build();
-        Response<FetchResponse> response = request.client()
-                .call(Request.of(ApiKey.FETCH, fetch, FetchResponse.parser()).asRepeatable())
-                .get(10, TimeUnit.SECONDS);
+        Response<FetchResponse> response =
+                request.client().call(Request.of(ApiKey.FETCH, fetch)).get(10, TimeUnit.SECONDS);
         StoredBatches.Source source = new StoredBatches.Source(partition.topic(), topicUid, partition.partition());
         return AnswerBatches.split(response.header().getBatchesList(), response.payload()).stream()
                 .flatMap(part -> StoredBatches.read(source, part).stream())

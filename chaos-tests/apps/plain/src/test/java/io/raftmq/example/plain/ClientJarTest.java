@@ -77,6 +77,9 @@ class ClientJarTest {
                         .matcher(new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.ISO_8859_1))
                         .results()
                         .map(match -> match.group() + ".class")
+                        // ApiKey names these only as type arguments, which it resolves when their API is used.
+                        .filter(used -> !(name.endsWith("/ApiKey.class")
+                                && used.matches(".*/proto/(Adopt|Gateway|Recover)Re.*")))
                         .filter(seen::add)
                         .forEach(pending::add);
             }
