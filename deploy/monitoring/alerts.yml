@@ -149,7 +149,7 @@ groups:
           summary: The disk of {{ $labels.instance }} has not completed a write for {{ $value | humanizeDuration }}
           description: >-
             Its replicas cannot write; other nodes lead its partitions where they form a quorum. Do not stop another node. Check
-            the kernel log and the volume. See "A hung disk" in docs/operations/disk-and-clock.md.
+            the kernel log and the volume. See docs/operations/recovery.md#a-hung-disk.
 
       - alert: RaftmqClockOffset
         expr: abs(raftmq_clock_offset_seconds) > 2
@@ -159,7 +159,7 @@ groups:
           summary: The clock of {{ $labels.instance }} differs from the other nodes' by {{ $value | humanizeDuration }}
           description: >-
             One wrong clock of three does no harm; a second one shifts timers, leases and retention. Check time synchronization
-            (NTP) on this machine. See "A wrong clock" in docs/operations/disk-and-clock.md.
+            (NTP) on this machine. See docs/operations/recovery.md#a-wrong-clock.
 
       - alert: RaftmqLogWritesSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(raftmq_log_write_seconds_bucket[5m]))) > 0.1
@@ -200,7 +200,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing {{ $labels.protocol }} clients ({{ $labels.kind }}), whose applications are not told"
           description: >-
-            "raftmq doctor" names the clients, the reason and what to do. See docs/operations/refusals.md.
+            "raftmq doctor" names the clients, the reason and what to do. See docs/operations/troubleshooting.md#refused-clients.
 
       - alert: RaftmqDeadLetters
         expr: sum by (job) (increase(raftmq_dead_letters_buried_total[10m])) > 0

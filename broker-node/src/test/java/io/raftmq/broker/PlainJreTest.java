@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and the command line tool need no more of Java than docs/operations/platforms.md names. */
+/** Nodes and the command line tool need no more of Java than docs/operations/deploy.md names. */
 @Tag("cluster")
 @Timeout(300)
 class PlainJreTest {

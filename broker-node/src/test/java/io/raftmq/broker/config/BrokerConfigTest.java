@@ -137,10 +137,10 @@ class BrokerConfigTest {
         assertThat(Stream.of(Setting.values()).map(Setting::key)).doesNotHaveDuplicates();
     }
 
-    /** The block of settings in docs/operations/README.md, as its reader copies it. */
+    /** The block of settings in docs/operations/deploy.md, as its reader copies it. */
     @Test
     void theExampleForThreeMachinesIsOne(@TempDir Path dir) throws Exception {
-        String example = Files.readAllLines(Path.of("../docs/operations/README.md")).stream()
+        String example = Files.readAllLines(Path.of("../docs/operations/deploy.md")).stream()
                 .dropWhile(line -> !line.startsWith("    node.id="))
                 .takeWhile(line -> line.startsWith("    "))
                 .map(String::strip)

@@ -102,7 +102,15 @@ final class CliReference {
 
     private static String synopsis(ArgSpec argument) {
         if (argument instanceof OptionSpec option) {
-            return String.join(", ", option.names()) + (option.arity().max() > 0 ? " " + option.paramLabel() : "");
+            String negated = option.negatable()
+                    ? ", "
+                            + option.command()
+                                    .negatableOptionTransformer()
+                                    .makeNegative(option.longestName(), option.command())
+                    : "";
+            return String.join(", ", option.names())
+                    + negated
+                    + (option.arity().max() > 0 ? " " + option.paramLabel() : "");
         }
         return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
     }

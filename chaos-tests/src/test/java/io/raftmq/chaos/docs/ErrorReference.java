@@ -35,12 +35,15 @@ final class ErrorReference {
                     FailureCode code = FailureCode.valueOf(wire.name());
                     ofClient.remove(code);
                     page.append(Markdown.row(
-                            "`" + code + "`", Integer.toString(wire.id()), retried(wire), javadoc(wireSource, code)));
+                            "`" + code + "`",
+                            Integer.toString(wire.id()),
+                            retried(wire),
+                            Constants.javadoc(wireSource, code.name())));
                 });
         page.append(
                 "\n## Errors that arise in the client\n\nThese have no number. The client retries `CONNECTION_LOST` until the operation's timeout.\n\n");
         page.append(Markdown.header("Code", "Meaning and what to do"));
-        ofClient.forEach(code -> page.append(Markdown.row("`" + code + "`", javadoc(source, code))));
+        ofClient.forEach(code -> page.append(Markdown.row("`" + code + "`", Constants.javadoc(source, code.name()))));
         return page.toString();
     }
 
@@ -51,15 +54,5 @@ final class ErrorReference {
             case REFRESH_ROUTE -> "after refreshing routes";
             case AFTER_WAIT -> "after a backoff";
         };
-    }
-
-    private static String javadoc(String source, FailureCode code) {
-        return Repository.find("(?s)/\\*\\*((?:(?!\\*/).)*)\\*/\\s*" + code + "\\b", source)
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(code + " has no Javadoc"))
-                .replaceAll("\\s*\\n\\s*\\*", " ")
-                .replaceAll("\\{@(?:code|link) #?([^}]*)}", "`$1`")
-                .replaceAll("(?<=\\w)#(?=\\w)", ".")
-                .replace("<p>", "");
     }
 }

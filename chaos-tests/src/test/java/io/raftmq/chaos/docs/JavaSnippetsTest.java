@@ -37,7 +37,7 @@ class JavaSnippetsTest {
 
         assertThat(snippets)
                 .extracting(JavaSnippet::page)
-                .contains("README.md", "docs/client.md", "docs/semantics/timed.md");
+                .contains("README.md", "docs/client.md", "docs/admin.md", "docs/semantics/timed.md");
         assertThat(compile(snippets)).isEmpty();
     }
 

@@ -45,6 +45,24 @@ final class ManualTest {
     }
 
     @Test
+    void pagesThatDoctorNamesExist() {
+        assertThat(Repository.sources().stream()
+                        .filter(source -> source.contains("/main/java/io/raftmq/client/doctor/"))
+                        .flatMap(source ->
+                                Repository.find("(?:\\bsee\\(|PAGE = )\"([^\"]+)\"", Repository.read(source))))
+                .isNotEmpty()
+                .allMatch(page -> resolves("docs/README.md", "operations/" + page + ".md"));
+    }
+
+    @Test
+    void theIndexLinksEveryPage() {
+        assertThat(Markdown.relativeLinks(Repository.read("docs/README.md")).map(link -> "docs/" + link))
+                .containsAll(Repository.pages().stream()
+                        .filter(page -> page.startsWith("docs/") && !page.equals("docs/README.md"))
+                        .toList());
+    }
+
+    @Test
     void classesSettingsFlagsAndPathsExist() {
         Names names = new Names();
         assertThat(List.of(

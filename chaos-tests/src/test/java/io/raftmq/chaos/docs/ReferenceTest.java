@@ -28,6 +28,16 @@ final class ReferenceTest {
     }
 
     @Test
+    void limits() throws IOException {
+        check("limits.md", LimitReference.markdown());
+    }
+
+    @Test
+    void featureLevels() throws IOException {
+        check("feature-levels.md", FeatureLevelReference.markdown());
+    }
+
+    @Test
     void metrics(@TempDir Path dataDirectory) throws Exception {
         check("metrics.md", MetricReference.markdown(dataDirectory));
     }

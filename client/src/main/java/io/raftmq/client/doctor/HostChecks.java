@@ -68,7 +68,7 @@ public final class HostChecks {
                     node,
                     "has a clock that is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
                             + " the other nodes'",
-                    "Fix time synchronization on the machine; the node needs no restart." + see("disk-and-clock"));
+                    "Fix time synchronization on the machine; the node needs no restart." + see("recovery"));
         }
         if (hasExpiringCertificate(report, nowMs)) {
             boolean expired = report.getCertificateExpiryMs() <= nowMs;
@@ -93,7 +93,7 @@ public final class HostChecks {
                     node,
                     "has been waiting for its disk for " + report.getDiskStalledMs() + " ms",
                     "Check the disk and the kernel's log. The node catches up when the disk responds again."
-                            + see("disk-and-clock"));
+                            + see("recovery"));
         } else if (host.getLogWrites() >= MIN_WRITES && host.getLogWriteP99Micros() > SLOW_WRITE_MICROS) {
             findings.add(
                     WARNING,

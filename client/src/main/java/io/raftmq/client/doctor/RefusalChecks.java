@@ -21,7 +21,7 @@ final class RefusalChecks {
                     severity(row),
                     CHECK,
                     Printable.line(problem(row)),
-                    Printable.line(row.getAdvice()) + Findings.see("refusals"));
+                    Printable.line(row.getAdvice()) + Findings.see("troubleshooting"));
         }
         if (rows.size() > MAX_FINDINGS) {
             List<String> groups = rows.stream()

@@ -4,19 +4,22 @@ package io.raftmq.meta.record;
  * The levels of what may be written to the logs. The cluster's level rises only when every registered node can replay
  * it, so during a rolling upgrade the new binaries write like the old ones.
  *
- * <p>{@code docs/compatibility.md} lists each level with its release.
+ * <p>{@code docs/reference/feature-levels.md} is generated from these constants and their Javadoc.
  */
 public final class FeatureLevel {
-    /** The level a cluster begins with. */
+    /** The base feature set. */
     public static final int FIRST = 1;
-    /** From here on there are users. */
+    /** From here on there are users and permissions. */
     public static final int USERS = 2;
-    /** From here on the log carries what replicas and their reports are checked by. */
+    /**
+     * From here on RocketMQ's classic and gRPC clients are served. The metadata stores replica limits, unfinished clones
+     * and forks, and the index by which leader reports and erasures are checked.
+     */
     public static final int INTEGRITY = 3;
     /** From here on timed and half messages record the user who sent them. */
     public static final int OWNERS = 3;
 
-    /** From here on waiting retries are spilled to the stored state. */
+    /** From here on waiting retries are spilled to disk, so any number can wait. */
     public static final int SPILLED_RETRIES = 3;
 
     /** From here on the key index stores many hashes in a row. */
@@ -28,10 +31,10 @@ public final class FeatureLevel {
     /** From here on queue-bound and exclusive groups have dead letters. */
     public static final int OWNER_DEAD_LETTERS = 3;
 
-    /** From here on there are groups of RocketMQ clients, and names may contain a vertical bar. */
+    /** From here on there are groups of RocketMQ clients and {@code raftmq migrate}, and names may contain a vertical bar. */
     public static final int CLASSIC_GROUPS = 3;
 
-    /** From here on a group without live members can change its protocol or mode. */
+    /** From here on a group without live members can change its protocol or mode, and a declared group's FIFO flag is stored. */
     public static final int TAKEOVER = 4;
 
     /** From here on users can have a signing secret. */
@@ -49,22 +52,25 @@ public final class FeatureLevel {
     /** From here on nodes can have named listeners, IPv6 addresses, and a Raft address other than their first. */
     public static final int ADDRESSES = 3;
 
-    /** From here on a cluster can continue from an earlier point of its history, and skip the numbers given out since. */
+    /** From here on {@code raftmq recover} can continue after a lost majority, and skip the numbers given out since. */
     public static final int RECOVERY = 3;
 
     /** From here on a corrupt entry that no replica has can be given up. */
     public static final int LOST_ENTRIES = 4;
 
-    /** From here on partitions count what became of each group's messages. */
+    /** From here on partitions count what became of each group's messages: its ledger. */
     public static final int LEDGERS = 4;
 
-    /** From here on node settings can be overridden, and partition moves queued. */
+    /** From here on settings change without a restart, and moves are queued for a rebalance or a new replication factor. */
     public static final int LIVE_CHANGES = 3;
 
     /** From here on a topic can have its own policy for a full disk. */
     public static final int DISK_FULL_POLICY = 4;
 
-    /** From here on the members of a group can differ in their topics and filters, and tag lists can be long. */
+    /**
+     * From here on the members of a group can differ in their topics and filters, and a revision can be rolled back. Dead
+     * letters are found in former topics. gRPC clients get long tag lists and RocketMQ's meaning of SQL92.
+     */
     public static final int MEMBER_SUBSCRIPTIONS = 4;
 
     /** The highest level this binary can replay. */

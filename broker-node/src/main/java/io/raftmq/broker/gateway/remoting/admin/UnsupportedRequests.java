@@ -24,7 +24,7 @@ public final class UnsupportedRequests {
                 "TRIGGER_DELETE_FILES=27 CLEAN_EXPIRED_CONSUMEQUEUE=306 DELETE_EXPIRED_COMMITLOG=329");
         add("use raftmq topic delete", "CLEAN_UNUSED_TOPIC=316");
         add(
-                "use raftmq cluster alter, or change the node's settings and restart it",
+                "use raftmq config set or raftmq cluster alter, or change the node's settings and restart it",
                 "UPDATE_BROKER_CONFIG=25 UPDATE_NAMESRV_CONFIG=318 UPDATE_CONTROLLER_CONFIG=1009");
         add(
                 "use raftmq cluster describe",
