@@ -26,7 +26,7 @@ public final class ApiTable {
         return this;
     }
 
-    /** @throws IllegalArgumentException if an API has no handler */
+    /** Returns this table, or throws if an API has no handler. */
     public ApiTable requireComplete() {
         for (ApiKey<?, ?> api : ApiKey.values()) {
             if (!entries.containsKey(api)) {
