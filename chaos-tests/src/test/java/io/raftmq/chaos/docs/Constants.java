@@ -31,7 +31,7 @@ final class Constants {
             }
             return value instanceof Duration duration ? duration.toMillis() : ((Number) value).longValue();
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError("the reference names " + path + ", which does not exist", e);
+            throw new LinkageError("the reference names " + path + ", which does not exist", e);
         }
     }
 
