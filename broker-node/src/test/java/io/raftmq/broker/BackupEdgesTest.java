@@ -214,6 +214,24 @@ class BackupEdgesTest {
     }
 
     @Test
+    void aTopicThatIsRestoredWithinABackupIsNotSavedAsEmpty() throws Exception {
+        topic("orders", 2);
+        tool.run(0, "backup create STORE");
+        deleteTopics();
+        String chunks = topic("clicks", 1);
+
+        tool.backUp(false, key -> {
+            if (key.startsWith(chunks + "0/state")) {
+                tool.run(0, "restore STORE --topic orders --partition 1 --as part --yes");
+                topic("fresh", 1);
+            }
+        });
+
+        assertThat(tool.run(1, "backup verify STORE")).contains("partition 1 of topic part is missing").doesNotContain("fresh");
+        assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
+    }
+
+    @Test
     void pruneIsRefusedWhileARestoreReads() throws Exception {
         topic("orders", 1);
         tool.run(0, "backup create STORE");

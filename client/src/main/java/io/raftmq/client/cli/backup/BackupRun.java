@@ -1,5 +1,6 @@
 package io.raftmq.client.cli.backup;
 
+import java.util.ArrayList;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.DirectoryStore;
@@ -71,11 +72,13 @@ public final class BackupRun {
         }
     }
 
-    private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) {
+    private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) throws IOException {
         // Read last, so that it has every producer id, group version and owner epoch that a partition has.
         BackupMetadataResponse after = cluster.metadata();
-        List<BackupTopic> topics =
-                after.getTopicsList().stream().map(copy::withGapsIfUnopened).toList();
+        List<BackupTopic> topics = new ArrayList<>();
+        for (BackupTopic topic : after.getTopicsList()) {
+            topics.add(copy.withGapsIfUnopened(topic));
+        }
         Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
         return BackupManifest.newBuilder()
                 .setId(ManifestFormat.newId(started))

@@ -29,6 +29,8 @@ final class ClusterCopy {
     /** The uids of topics that were left out because a restore had not opened them. */
     private final Set<Long> unopened = new HashSet<>();
 
+    private final Set<Long> copied = new HashSet<>();
+
     private interface Step {
         void take(BackupTopic topic, PartitionId id) throws IOException;
     }
@@ -55,7 +57,12 @@ final class ClusterCopy {
     }
 
     /** A topic that was being restored at any time is marked so, and all its partitions are gaps. */
-    BackupTopic withGapsIfUnopened(BackupTopic topic) {
+    BackupTopic withGapsIfUnopened(BackupTopic topic) throws IOException {
+        if (!topic.getRestoring() && !copied.contains(topic.getUid())) {
+            for (int number = 0; number < topic.getPartitions() && !unopened.contains(topic.getUid()); number++) {
+                attempt(this::noteIfRestored, topic, new PartitionId(topic.getUid(), number));
+            }
+        }
         if (!topic.getRestoring() && !unopened.contains(topic.getUid())) {
             return topic;
         }
@@ -65,7 +72,15 @@ final class ClusterCopy {
         return topic.toBuilder().setRestoring(true).build();
     }
 
+    /** A topic that appeared during the backup is saved as empty, unless it has brought older messages with it. */
+    private void noteIfRestored(BackupTopic topic, PartitionId id) throws IOException {
+        if (copier.isRestored(topic, id.number())) {
+            unopened.add(topic.getUid());
+        }
+    }
+
     private void copy(BackupTopic topic, PartitionId id) throws IOException {
+        copied.add(topic.getUid());
         Optional<ClassicOffsets> rewind = GroupTopics.includes(topic)
                 ? offsets.getOrDefault(id, Optional.of(ClassicOffsets.getDefaultInstance()))
                 : Optional.empty();

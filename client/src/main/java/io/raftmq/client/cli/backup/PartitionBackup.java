@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionBackup {
     private static final int ATTEMPTS = 10;
 
+    /** A restore skips so many Raft terms, in every release. */
+    private static final long FIRST_RESTORED_TERM = 100_000;
+
     private final BackupCalls cluster;
     private final ObjectStore store;
     private final StoreLock lock;
@@ -100,10 +103,26 @@ final class PartitionBackup {
 
     /** Where the classic groups stand now; empty if the leader is of 0.2.0. */
     Optional<ClassicOffsets> classicOffsets(BackupTopic topic, int partition) throws IOException {
+        BackupPartitionResponse begun = peek(topic, partition);
+        return begun.hasClassic() ? Optional.of(begun.getClassic()) : Optional.empty();
+    }
+
+    /** Whether a restore has written this partition of a new topic. False if the topic is gone again. */
+    boolean isRestored(BackupTopic topic, int partition) throws IOException {
+        try {
+            return peek(topic, partition).getPoint().getAppliedTerm() >= FIRST_RESTORED_TERM;
+        } catch (RaftMqException e) {
+            if (e.code() != FailureCode.UNKNOWN_TOPIC) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private BackupPartitionResponse peek(BackupTopic topic, int partition) throws IOException {
         Copy copy = new Copy(topic, partition);
         try {
-            BackupPartitionResponse begun = copy.call(copy.request(BackupStep.BACKUP_BEGIN));
-            return begun.hasClassic() ? Optional.of(begun.getClassic()) : Optional.empty();
+            return copy.call(copy.request(BackupStep.BACKUP_BEGIN));
         } finally {
             cluster.endQuietly(topic, copy.request(BackupStep.BACKUP_END).build());
         }
