@@ -1,5 +1,14 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.PushConsumerOptions;
+import java.util.stream.LongStream;
+import io.raftmq.store.raft.StoredReplica;
+import io.raftmq.client.PushConsumer;
+import io.raftmq.client.PushMode;
+import java.nio.ByteBuffer;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.ConsumeResult;
+import io.raftmq.store.commitlog.api.LogRecord;
 import static io.raftmq.broker.StoredEntry.inMetadata;
 import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -142,22 +151,31 @@ final class RecoverCorruptionTest {
     void aSurvivorThatAppliedALostEntryContinuesAndCopiesThatAnOlderReleaseSetAsideReturn() throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 2, SETTINGS)) {
             GroupId aside = new GroupId(cluster.createTopic("aside", 1), 0);
+            GroupId forked = new GroupId(cluster.createTopic("forked", 1), 0);
             try (Orders orders = Orders.at(cluster.node(1))) {
                 orders.create("named", 3);
                 orders.send("aside", 0, 3);
+                orders.send("forked", 0, 3);
+                orders.create("torn", 3);
             }
-            stopWithNodeTwoBehind(cluster, orders -> orders.send("named", 3, 5));
+            stopWithNodeTwoBehind(cluster, orders -> List.of("named", "forked", "torn").forEach(topic -> orders.send(topic, 3, 5)));
+            appendUncommitted(cluster, 2, forked);
+            inPartition(cluster.directory(1), "torn#3.").losePayload();
             forgetState(cluster, 1);
             for (int node = 1; node <= 2; node++) {
                 inMetadata(cluster.directory(node), "named").losePayload();
                 inPartition(cluster.directory(node), "named#1.").losePayload();
                 inPartition(cluster.directory(node), "aside#1.").losePayload();
+                inPartition(cluster.directory(node), "forked#1.").loseHeader();
+                inPartition(cluster.directory(node), "torn#1.").losePayload();
                 setAsideAsRelease020(cluster.directory(node), aside);
             }
 
             CompletableFuture<RecoverRun> waiting = RecoverRun.waitOn(cluster, 2);
             assertThat(RecoverRun.on(cluster, 1, "--confirm").output())
                     .containsPattern("named +0 +\\w+ +2 ")
+                    .containsPattern("forked +0 +\\w+ +2 ")
+                    .containsPattern("torn +0 +uncertain +2 .*LOST: 2 corrupt entries")
                     .containsPattern("aside +0 +uncertain")
                     .contains("The recovery is complete");
             assertThat(waiting.join().status()).isZero();
@@ -165,6 +183,8 @@ final class RecoverCorruptionTest {
             cluster.startTogether(1, 2);
             try (Orders orders = Orders.at(cluster.node(1))) {
                 assertThat(orders.pull("named", 4)).containsExactly(0, 2, 3, 4);
+                assertThat(orders.pull("forked", 4)).containsExactly(0, 2, 3, 4);
+                assertThat(orders.receive("torn", 3)).containsExactlyInAnyOrder(0, 2, 4);
                 orders.send("aside", 3, 4);
                 assertThat(orders.pull("aside", 3)).containsExactly(0, 2, 3);
             }
@@ -191,6 +211,7 @@ final class RecoverCorruptionTest {
                     consumer.ack(leased.get(0));
                     consumer.reject(leased.get(1), "no");
                 }
+                consumeExclusively(orders);
                 orders.create("pulled", 3);
                 try (PullConsumer consumer = puller(orders)) {
                     consumer.commit(Map.of(PULLED, 1L));
@@ -208,6 +229,7 @@ final class RecoverCorruptionTest {
             inPartition(data, "flipped#2.").loseEndOfWrite();
             inPartition(data, "latecomer").losePayload(); // where the group began in the partition
             inMetadata(data, "forgotten").losePayload();
+            StoredEntry.loseAllInMetadata(data, "soloist");
             inPartition(data, "puller").losePayload();
             assertRefusedWithoutRoom(cluster);
 
@@ -230,6 +252,13 @@ final class RecoverCorruptionTest {
                                     .letters())
                             .hasSize(1);
                 }
+                orders.send("kept", 3, 4);
+                long version = cluster.node(1).api().image().groups().get("soloist").version();
+                consumeExclusively(orders);
+                assertThat(orders.client().admin().describeGroup("soloist").orElseThrow())
+                        .as("it continues without a takeover, which waits for a session and needs level 4")
+                        .extracting(GroupDescription::mode, GroupDescription::subscriptionVersion)
+                        .containsExactly(GroupDescription.Mode.EXCLUSIVE, version);
                 assertThat(orders.pull("recovered-" + uid, 1)).containsExactly(0, 1);
                 assertThat(orders.pull("flipped", 5)).containsExactly(0, 1, 4, 5);
                 assertThat(orders.receive("flipped", 4)).contains(0, 1, 4).doesNotContain(2);
@@ -242,6 +271,15 @@ final class RecoverCorruptionTest {
                             .isZero();
                 }
             }
+        }
+    }
+
+    private static void consumeExclusively(Orders orders) throws Exception {
+        try (PushConsumer consumer = orders.client().pushConsumer(
+                PushConsumerOptions.builder("soloist").mode(PushMode.EXCLUSIVE).subscribe("kept").startFrom(StartFrom.earliest()).build(),
+                message -> ConsumeResult.SUCCESS)) {
+            consumer.start();
+            Nodes.await("the commit", () -> orders.client().admin().groupProgress("soloist", "kept").get(0).lag() == 0);
         }
     }
 
@@ -319,6 +357,16 @@ final class RecoverCorruptionTest {
         stopCaughtUp(cluster, 1, 2);
         Files.move(data, dir.resolve("later"));
         Files.move(earlier, data);
+    }
+
+    /** As a leader that was cut off does. */
+    private static void appendUncommitted(TestCluster cluster, int node, GroupId id) {
+        RecoverRun.change(cluster, node, store -> {
+            StoredReplica log = store.replica(id);
+            store.gaps().fill(id, LongStream.rangeClosed(1, 50)
+                    .mapToObj(i -> new LogRecord(LogRecord.Kind.NO_OP, log.lastIndex() + i, log.lastTerm(), ByteBuffer.allocate(0)))
+                    .toList());
+        });
     }
 
     /** As after a crash before the state's first flush. */

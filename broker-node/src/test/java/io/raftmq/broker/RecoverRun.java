@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -62,13 +63,17 @@ record RecoverRun(int status, String output) {
 
     /** Makes the copy on the stopped node 1 unusable. */
     static void makeUnusable(TestCluster cluster, GroupId id) {
+        change(cluster, 1, store -> store.setAside(id));
+    }
+
+    static void change(TestCluster cluster, int node, Consumer<StoppedStore> change) {
         RaftStoreOptions options =
-                RaftStoreOptions.of(cluster.directory(1).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
+                RaftStoreOptions.of(cluster.directory(node).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
         try (StoppedStore store = StoppedStore.open(
                 options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20)), (what, cause) -> {
                     throw new AssertionError(what, cause);
                 })) {
-            store.setAside(id);
+            change.accept(store);
         }
     }
 }

@@ -35,6 +35,12 @@ record StoredEntry(Path segment, Span record, Span trailer, int textAt) {
         return last(data, text, true);
     }
 
+    static void loseAllInMetadata(Path data, String text) throws IOException {
+        for (StoredEntry entry : all(data, text, true)) {
+            entry.losePayload();
+        }
+    }
+
     void flipBit() throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(textAt);
@@ -67,6 +73,11 @@ record StoredEntry(Path segment, Span record, Span trailer, int textAt) {
     }
 
     private static StoredEntry last(Path data, String text, boolean metadata) throws IOException {
+        List<StoredEntry> found = all(data, text, metadata);
+        return found.get(found.size() - 1);
+    }
+
+    private static List<StoredEntry> all(Path data, String text, boolean metadata) throws IOException {
         List<StoredEntry> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(data.resolve("store/log"))) {
             for (Path segment : files.filter(file -> file.toString().endsWith(".log"))
@@ -78,7 +89,7 @@ record StoredEntry(Path segment, Span record, Span trailer, int textAt) {
         if (found.isEmpty()) {
             throw new AssertionError("no entry in " + data + " contains " + text);
         }
-        return found.get(found.size() - 1);
+        return found;
     }
 
     /** Skips what is no record, such as earlier damage. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param revision the application's own number of the subscriptions; 0 = none
  * @param subscriptions the topics that it consumes, each with its newest filter; "*" = everything
  * @param seen each of these topics as it was when the group subscribed to it; unknown of old groups
- * @param copyOf identifies the clone or fork that created the group, until its first member joins; else empty
+ * @param copyOf identifies the clone, fork or recovery that created the group, until its first member joins; else empty
  * @param classic whether its members are RocketMQ clients, which divide the partitions among themselves
  * @param storedSets see {@link #sets()}
  * @param takenOver whether it has had both classic and other consumers, and so may have retries and dead letters of both kinds
@@ -40,6 +40,9 @@ public record ConsumerGroup(
         boolean takenOver,
         List<String> formerTopics) {
     private static final int CHARS_OF_AN_ENTRY = 200;
+
+    /** In {@link #copyOf}: a recovery made the group from its partitions, which do not tell queue-bound from exclusive. */
+    public static final String RECOVERED = "recovered";
 
     public ConsumerGroup {
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
@@ -236,6 +239,13 @@ public record ConsumerGroup(
                         storedSets,
                         takenOver,
                         formerTopics);
+    }
+
+    /** The same for a native member. The first one after a recovery decides between queue-bound and exclusive. */
+    public ConsumerGroup joinedIn(GroupMode wanted) {
+        return copyOf.equals(RECOVERED) && isAssigned() && wanted == GroupMode.EXCLUSIVE
+                ? new ConsumerGroup(name, wanted, firstVersion, version, revision, subscriptions, seen, "", false, storedSets, takenOver, formerTopics)
+                : joined();
     }
 
     /** The same as a classic group in that mode. */

@@ -28,8 +28,9 @@ final class GroupModeRules {
     /** The group that a native, gRPC or HTTP member joins. */
     static ConsumerGroup admit(
             ConsumerGroup known, SubscribeRequest request, MetadataImage image, LeaderMemory memory, long now) {
-        return !known.classic() && known.mode() == request.getMode()
-                ? known.joined()
+        ConsumerGroup joined = known.joinedIn(request.getMode());
+        return !known.classic() && joined.mode() == request.getMode()
+                ? joined
                 : takeOver(known, request.getMode(), false, image, memory, now);
     }
 

@@ -141,6 +141,14 @@ public final class LogSalvage {
         }));
     }
 
+    /** Durably removes the entries above {@code lastKept}, also from a damaged log. */
+    public void truncateSuffix(GroupId group, long lastKept) {
+        GroupIndex index = log.view(group).index();
+        if (lastKept < index.last()) {
+            writer.run(MarkerRequest.bounds(index, index.first(), lastKept, true));
+        }
+    }
+
     /** Lets all groups be written to again. It lasts beyond this process once {@link #retireDamagedSegments} has returned. */
     public void acceptDamage() {
         hadPermanentDamage |= parts.groups().hasPermanentDamage();

@@ -158,6 +158,16 @@ public final class LogGaps {
         }
     }
 
+    /** Durably removes the entries above {@code lastKept}, of which none may be applied. */
+    public void truncateSuffix(GroupId id, long lastKept) {
+        if (lastKept < state.group(id).appliedIndex()) {
+            throw new IllegalArgumentException(id + ": entries above " + lastKept + " are applied");
+        }
+        salvage.truncateSuffix(id, lastKept);
+        indexes(corrupt, id).tailSet(lastKept, false).clear();
+        indexes(tombstones, id).tailSet(lastKept, false).clear();
+    }
+
     void fillWithTombstones(GroupId id) {
         for (LogGap gap : of(id)) {
             for (long first = gap.first(); first <= gap.last(); first += ENTRIES_AT_ONCE) {

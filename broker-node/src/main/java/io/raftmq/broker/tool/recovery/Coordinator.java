@@ -92,7 +92,7 @@ public final class Coordinator {
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
         repairGaps();
-        completeBetterLogs();
+        completeBetterLogs(false);
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -148,27 +148,37 @@ public final class Coordinator {
         }));
     }
 
-    /** The longest log continues. A survivor that has applied what that one lost gets the rest of it, and continues instead. */
-    private void completeBetterLogs() {
+    /**
+     * The most recent log continues. A survivor that has applied what that one lost gets the rest of it, and continues instead.
+     *
+     * @param confirmed whether it may lose entries of its own, or get tombstones, with which it cannot start
+     * @return whether a log has changed
+     */
+    private boolean completeBetterLogs(boolean confirmed) {
         Set<Integer> changed = new HashSet<>();
-        for (Copies copies : Copies.of(
-                        statuses.keySet().stream().map(this::surveyOf).toList())
-                .values()) {
-            copies.source()
-                    .ifPresent(source -> copies.betterButShorter(source)
-                            .filter(node -> surveyOf(node)
-                                    .getClusterId()
-                                    .equals(surveyOf(source).getClusterId()))
-                            .ifPresent(node -> {
-                                repaired += GapRepair.copyTail(
-                                        survivor(source),
-                                        copies.on(source),
-                                        survivor(node),
-                                        copies.on(node).getLastIndex());
-                                changed.add(node);
-                            }));
+        for (Copies copies : Copies.of(statuses.keySet().stream().map(this::surveyOf).toList()).values()) {
+            copies.source().ifPresent(source -> copies.better(source)
+                    .filter(node -> surveyOf(node).getClusterId().equals(surveyOf(source).getClusterId()))
+                    .filter(node -> confirmed || copies.lacksOnlyIntactEnd(node, source))
+                    .ifPresent(node -> {
+                        repaired += GapRepair.copyTail(survivor(source), copies.on(source), survivor(node), copies.lastCommon(node, source));
+                        changed.add(node);
+                    }));
         }
         changed.forEach(node -> statuses.put(node, survivor(node).status()));
+        return !changed.isEmpty();
+    }
+
+    /** To be called once the operator has confirmed. Makes the repairs that cannot be undone, so the result may lose less. */
+    public Proposal confirm(Proposal proposal, boolean allowEmpty) {
+        boolean willRun = proposal.stage() == Stage.PLANNED
+                && (allowEmpty || emptyPartitions(proposal.plan()) == 0)
+                && statuses.values().stream().allMatch(status -> status.getNeededBytes() <= status.getRoomBytes());
+        return willRun && completeBetterLogs(true) ? propose() : proposal;
+    }
+
+    private static long emptyPartitions(RecoveryPlan plan) {
+        return plan.getGroupsList().stream().filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY).count();
     }
 
     private Survivor survivor(int node) {
@@ -191,9 +201,7 @@ public final class Coordinator {
     public void carryOut(Proposal proposal, boolean allowEmpty) {
         RecoveryPlan plan = proposal.plan();
         if (proposal.stage() == Stage.PLANNED) {
-            long empty = plan.getGroupsList().stream()
-                    .filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY)
-                    .count();
+            long empty = emptyPartitions(plan);
             if (empty > 0 && !allowEmpty) {
                 throw new RecoveryException("no survivor has a usable copy of " + empty
                         + " partitions: add --allow-empty to start them empty. Nothing was changed");

@@ -64,17 +64,35 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
         return new Copies(decided);
     }
 
-    /** A node that would lose less than the source, and lacks only the end of the source's log. */
-    Optional<Integer> betterButShorter(int source) {
+    /** A node that has applied an entry which the source has lost and not applied. It loses less, once it has the source's log. */
+    Optional<Integer> better(int source) {
         RecoveryCopy log = on(source);
         return nodes(copy -> isUsable(copy)
                         && copy.getMember()
                         && copy.getRevivable() == log.getRevivable()
-                        && copy.getLoss().getUnappliedEntries() < log.getLoss().getUnappliedEntries()
-                        && copy.getLastIndex() < log.getLastIndex()
-                        && contains(log, copy.getLastIndex(), copy.getLastTerm()))
+                        && log.getGapsList().stream().anyMatch(gap -> gap.getFirstIndex() > log.getAppliedIndex() && gap.getFirstIndex() <= copy.getAppliedIndex()))
                 .stream()
                 .max(Comparator.comparingLong(node -> on(node).getAppliedIndex()));
+    }
+
+    /** The index up to which the log of a {@link #better} node is known to agree with the source's. */
+    long lastCommon(int node, int source) {
+        RecoveryCopy copy = on(node);
+        RecoveryCopy log = on(source);
+        long index = Math.min(copy.getLastIndex(), log.getLastIndex());
+        while (index > copy.getAppliedIndex() && (termAt(copy, index) != termAt(log, index) || isLost(copy, index) || isLost(log, index))) {
+            index--;
+        }
+        return index;
+    }
+
+    boolean lacksOnlyIntactEnd(int node, int source) {
+        long end = on(node).getLastIndex();
+        return lastCommon(node, source) == end && on(source).getGapsList().stream().allMatch(gap -> gap.getLastIndex() <= end);
+    }
+
+    static boolean isLost(RecoveryCopy copy, long index) {
+        return copy.getGapsList().stream().anyMatch(gap -> gap.getFirstIndex() <= index && index <= gap.getLastIndex());
     }
 
     /** The usable copy that has applied most: up to there the history is certain. */
@@ -121,12 +139,17 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
     }
 
     private static boolean contains(RecoveryCopy copy, long index, long indexTerm) {
+        return copy.getLastIndex() >= index && termAt(copy, index) == indexTerm;
+    }
+
+    /** -1 below the applied index. */
+    static long termAt(RecoveryCopy copy, long index) {
         long term = -1;
         for (RecoveryTerm run : copy.getTermsList()) {
             if (run.getFirstIndex() <= index) {
                 term = run.getTerm();
             }
         }
-        return copy.getLastIndex() >= index && term == indexTerm;
+        return term;
     }
 }

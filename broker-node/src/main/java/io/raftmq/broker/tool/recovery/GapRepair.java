@@ -1,5 +1,7 @@
 package io.raftmq.broker.tool.recovery;
 
+import java.util.Collections;
+import io.raftmq.store.Tombstone;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.RecoveryCopy;
 import io.raftmq.client.wire.proto.RecoveryEntries;
@@ -19,6 +21,8 @@ final class GapRepair {
     private static final List<LogRecord.Kind> KINDS =
             List.of(LogRecord.Kind.DATA, LogRecord.Kind.CONFIGURATION, LogRecord.Kind.NO_OP);
 
+    private static final int ENTRIES_AT_ONCE = 1_000;
+
     private GapRepair() {}
 
     /** Copies what {@code donor} has for the gaps in the survey of {@code target}; returns the number of entries. */
@@ -32,25 +36,41 @@ final class GapRepair {
         return copied;
     }
 
-    /** Appends the entries of the donor's log after {@code end}, up to the first that it cannot read; returns their number. */
-    static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long end) {
-        long limit = log.getGapsList().stream()
-                .filter(gap -> gap.getLastIndex() > end)
-                .mapToLong(gap -> gap.getFirstIndex() - 1)
-                .reduce(log.getLastIndex(), Math::min);
+    /**
+     * Replaces the target's entries after {@code common} by the donor's, with tombstones for those that the donor cannot read.
+     * Returns the number of entries copied.
+     */
+    static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long common) {
         GroupId id = new GroupId(log.getTopicUid(), log.getPartition());
+        target.fill(entriesFrom(id, common + 1).setTruncate(true).build());
         long copied = 0;
-        for (int i = 0; i < log.getTermsCount(); i++) {
-            long term = log.getTerms(i).getTerm();
-            long first = Math.max(end + 1, log.getTerms(i).getFirstIndex());
-            long last = i + 1 < log.getTermsCount()
-                    ? Math.min(limit, log.getTerms(i + 1).getFirstIndex() - 1)
-                    : limit;
-            if (first <= last) {
+        for (long first = common + 1; first <= log.getLastIndex(); ) {
+            long term = Copies.termAt(log, first);
+            long last = endOfRun(log, first);
+            if (Copies.isLost(log, first)) {
+                RecoveryEntry tombstone = RecoveryEntry.newBuilder().setPayload(ByteString.copyFrom(Tombstone.payload())).build();
+                target.fill(entriesFrom(id, first).setTerm(term).addAllEntries(Collections.nCopies((int) (last - first + 1), tombstone)).build());
+            } else {
                 copied += copy(donor, target, describe(id, new LogGap(first, last, term, term, last)));
             }
+            first = last + 1;
         }
         return copied;
+    }
+
+    /** The last of the following entries that have the same term, and are all readable or all lost. */
+    private static long endOfRun(RecoveryCopy log, long first) {
+        long last = first;
+        while (last < Math.min(log.getLastIndex(), first + ENTRIES_AT_ONCE - 1)
+                && Copies.termAt(log, last + 1) == Copies.termAt(log, first)
+                && Copies.isLost(log, last + 1) == Copies.isLost(log, first)) {
+            last++;
+        }
+        return last;
+    }
+
+    private static RecoveryEntries.Builder entriesFrom(GroupId id, long first) {
+        return RecoveryEntries.newBuilder().setTopicUid(id.topicUid()).setPartition(id.partition()).setFirstIndex(first);
     }
 
     private static long copy(Survivor donor, Survivor target, RecoveryGap gap) {
@@ -96,6 +116,9 @@ final class GapRepair {
 
     static void fill(LogGaps into, RecoveryEntries entries) {
         GroupId id = new GroupId(entries.getTopicUid(), entries.getPartition());
+        if (entries.getTruncate()) {
+            into.truncateSuffix(id, entries.getFirstIndex() - 1);
+        }
         List<LogRecord> records = new ArrayList<>();
         for (RecoveryEntry entry : entries.getEntriesList()) {
             long index = entries.getFirstIndex() + records.size();
