@@ -1,5 +1,6 @@
 package io.raftmq.broker.access;
 
+import java.util.List;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.scram.ClusterKey;
 import io.raftmq.client.wire.scram.Verifier;
@@ -124,6 +125,17 @@ public final class Access {
         }
         Rights rights = who.in(image);
         return topic -> rights != null && rights.maySee(topic);
+    }
+
+    /** Which topics a client may receive from. */
+    public static Predicate<String> reads(@Nullable Principal who, MetadataImage image) {
+        Rights rights = who == null ? null : who.in(image);
+        return topic -> who == null || (rights != null && rights.mayReceiveFrom(topic));
+    }
+
+    /** Those of the topics that exist, and that a client may not receive from. */
+    public static List<String> unreadable(List<String> topics, @Nullable Principal who, MetadataImage image) {
+        return topics.stream().filter(reads(who, image).negate()).filter(topic -> image.topic(topic).isPresent()).toList();
     }
 
     /** What a password is checked with. For an unknown user it is one that fits no password, and always the same. */

@@ -30,6 +30,9 @@ import java.util.function.Function;
 final class NodeCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** Enough to follow a leader hint. No thread waits for an election. */
+    private static final Duration ONE_RETRY = Duration.ofMillis(1);
+
     private final GatewayServices node;
     private final EventLoop loop;
 
@@ -43,7 +46,7 @@ final class NodeCalls {
     }
 
     <T extends Message> Response<T> call(Request<T> request) {
-        return await(node.callAsNode(loop, request.withTimeout(TIMEOUT)));
+        return await(node.callAsNode(loop, request.withTimeout(TIMEOUT).retryingFor(ONE_RETRY)));
     }
 
     Response<FetchResponse> fetch(GroupId partition, String deadLettersOf, long offset, int maxBytes) {

@@ -1,5 +1,8 @@
 package io.raftmq.broker.takeover;
 
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
@@ -43,19 +46,25 @@ final class Origins {
     }
 
     /**
-     * Empty if the topic is gone. The copy of a dead letter or of a forwarded retry names the topic in which the message failed first,
-     * which need not be one that this group reads.
+     * The copy of a dead letter or of a forwarded retry names the topic in which the message failed first, which need not be the one
+     * that this group read it from. No topic is touched that the copy's sender could not read.
+     *
+     * @throws CallFailedException MESSAGE_GONE if it belongs in no topic
      */
-    Optional<Origin> find(ConsumerGroup group, String namedTopic, MessageRecord copy) {
+    Origin find(ConsumerGroup group, MessageRecord copy) {
+        String claimed = DeniedOrigins.claimedBy(copy);
+        Set<String> denied = DeniedOrigins.of(copy);
         Set<String> subscribed = group.subscriptions().keySet();
-        Set<String> candidates = subscribed.contains(namedTopic) ? Set.of() : subscribed;
+        Set<String> candidates = subscribed.contains(claimed) && !denied.contains(claimed) ? Set.of() : subscribed;
         return candidates.stream()
-                .filter(name -> !group.name().equals(SystemTopic.groupOf(name)))
+                .filter(name -> !denied.contains(name) && !group.name().equals(SystemTopic.groupOf(name)))
                 .flatMap(name -> calls.image().topic(name).stream())
                 .map(topic -> find(topic, copy))
                 .filter(Origin::stored)
                 .findFirst()
-                .or(() -> calls.image().topic(namedTopic).map(topic -> find(topic, copy)));
+                .or(() -> calls.image().topic(claimed).filter(topic -> !denied.contains(claimed)).map(topic -> find(topic, copy)))
+                .orElseThrow(() -> new CallFailedException(ErrorCode.MESSAGE_GONE,
+                        denied.contains(claimed) ? "its sender may not receive from its topic" : "its topic does not exist"));
     }
 
     /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */

@@ -29,35 +29,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, or whose dead letters have a
- * reader of the other kind, in the partitions that this node leads. Its thread exists only while there are such groups.
+ * reader of the other kind, in the partitions that this node leads. Its threads exist only while there are such groups.
  */
 public final class TakeoverService implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TakeoverService.class);
     private static final long ROUND_MS = 500;
 
     private final Partitions partitions;
     private final NodeCalls calls;
-    private final Transfers transfers;
-    private final HiddenRefusals refusals;
-    private final ExecutorService worker = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.MINUTES,
-            new SynchronousQueue<>(),
-            new DefaultThreadFactory("takeover", true),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final TransferPool pool;
     private final ScheduledFuture<?> ticks;
 
     private PersistentMap<String, ConsumerGroup> scanned = PersistentMap.empty();
     private PersistentMap<?, ?> scannedTopics = PersistentMap.empty();
-    private volatile List<ConsumerGroup> groups = List.of();
+    private List<ConsumerGroup> groups = List.of();
 
     public TakeoverService(GatewayServices node, Partitions partitions, ScheduledExecutorService timer) {
         this.partitions = partitions;
         this.calls = new NodeCalls(node);
-        this.refusals = node.refusals();
-        this.transfers = new Transfers(calls, refusals);
+        this.pool = new TransferPool(calls, node.refusals());
         this.ticks = timer.scheduleWithFixedDelay(this::tick, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -82,46 +71,7 @@ public final class TakeoverService implements AutoCloseable {
                             || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name())))
                     .toList();
         }
-        if (!groups.isEmpty()) {
-            worker.execute(this::work);
-        }
-    }
-
-    private void work() {
-        boolean more = true;
-        while (more) {
-            more = false;
-            for (ConsumerGroup group : groups) {
-                for (Backlog backlog : backlogs(group)) {
-                    more |= !worker.isShutdown() && transfer(backlog);
-                }
-            }
-        }
-    }
-
-    private boolean transfer(Backlog backlog) {
-        try {
-            return backlog.transfer(calls, transfers);
-        } catch (RuntimeException e) {
-            LOG.debug(
-                    "group {}: a transfer from topic {} failed",
-                    backlog.group().name(),
-                    backlog.topic().name(),
-                    e);
-            if (!worker.isShutdown() && backlog.partition().status().leads()) {
-                refusals.report(
-                        new Refusal(
-                                Refusal.Kind.UNAVAILABLE,
-                                "rocketmq",
-                                backlog.group().name(),
-                                backlog.topic().name(),
-                                "",
-                                "retries or dead letters wait to be passed between classic and other consumers: "
-                                        + Futures.cause(e),
-                                "The node keeps trying. If this lasts, check that the group is consuming, and run raftmq doctor."));
-            }
-            return false;
-        }
+        pool.workOn(groups.stream().flatMap(group -> backlogs(group).stream()).toList());
     }
 
     private List<Backlog> backlogs(ConsumerGroup group) {
@@ -157,6 +107,6 @@ public final class TakeoverService implements AutoCloseable {
     @Override
     public void close() {
         ticks.cancel(false);
-        worker.shutdownNow();
+        pool.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.takeover;
 
+import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
@@ -41,8 +42,8 @@ final class Transfers {
         if (dead && copy.properties().containsKey(MessageFields.MIRRORED)) {
             return;
         }
-        String topic = TopicNames.toNative(copy.properties().getOrDefault(MessageFields.RETRY_TOPIC, ""));
-        MessageRecord plain = Copies.plain(copy, copy.uniqueId(), copy.properties(), copy.reconsumeTimes());
+        Map<String, String> properties = new LinkedHashMap<>(copy.properties());
+        MessageFields.suspendDedupeKey(properties);
         AdoptRequest.Builder request = AdoptRequest.newBuilder()
                 .setGroup(group.name())
                 .setAttempts(copy.reconsumeTimes())
@@ -50,32 +51,41 @@ final class Transfers {
                 .setIdHigh(from.topicUid() << Short.SIZE | from.partition())
                 .setIdLow(stored.offset());
         try {
-            Origins.Origin origin = origins.find(group, topic, copy)
-                    .orElseThrow(() -> new CallFailedException(ErrorCode.MESSAGE_GONE, "its topic does not exist"));
+            Origins.Origin origin = origins.find(group, copy);
             request.setTopicUid(origin.partition().topicUid())
                     .setPartition(origin.partition().partition())
                     .setOffset(origin.offset());
             Request<AdoptResponse> adopt = Request.of(ApiKey.ADOPT, request.build());
-            calls.call(origin.stored() ? adopt : adopt.withPayload(Copies.batchOf(plain)));
+            calls.call(origin.stored() ? adopt : adopt.withPayload(Copies.batchOf(with(properties, copy))));
         } catch (RuntimeException e) {
             if (Futures.code(e) != ErrorCode.MESSAGE_GONE) {
                 throw e;
             }
             String deadLetters = SystemTopic.DEAD.of(group.name());
             if (!dead) {
-                calls.append(deadLetters, plain);
+                MessageFields.setTransferKey(properties, key("", from, stored.offset(), stored.storeTimeMs()));
+                calls.append(deadLetters, with(properties, copy));
             }
             refusals.report(new Refusal(
                     Refusal.Kind.RETRY,
                     "rocketmq",
                     group.name(),
-                    topic,
+                    DeniedOrigins.claimedBy(copy),
                     "",
                     "message " + copy.uniqueId()
                             + ", which a classic consumer sent back, cannot be passed to other consumers: "
                             + Futures.cause(e).getMessage(),
                     "It is kept in topic " + deadLetters + ", which any consumer can read."));
         }
+    }
+
+    private static MessageRecord with(Map<String, String> properties, MessageRecord copy) {
+        return Copies.plain(copy, copy.uniqueId(), properties, copy.reconsumeTimes());
+    }
+
+    /** Has the time, since positions are used again after a deletion or a recovery, and no topic uid, which a restore changes. */
+    private static String key(String topic, GroupId from, long position, long timeMs) {
+        return topic + '/' + from.partition() + '/' + position + '/' + timeMs;
     }
 
     /** Copies a dead letter to the group's dead-letter topic; or moves it to the retry topic, if it only could not be read by offset. */
@@ -88,7 +98,8 @@ final class Transfers {
                 && group.subscriptions().containsKey(retries);
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.put(MessageFields.RETRY_TOPIC, TopicNames.toClient(topic.name()));
-        MessageFields.suspendDedupeKey(properties);
+        properties.remove(DeniedOrigins.PROPERTY);
+        MessageFields.setTransferKey(properties, key(topic.name(), from, letter.getNumber(), letter.getDeadMs()));
         if (!retry) {
             properties.put(MessageFields.MIRRORED, "true");
         }

@@ -65,7 +65,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
         CheckedBatch batch;
         try {
-            batch = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(request.getTopicUid()));
+            CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(request.getTopicUid()));
+            batch = retry ? CopyBatches.marked(sent, call.caller().session().principal(), request.getTopicUid(), partitions.image()) : sent;
         } catch (BatchRefusedException e) {
             call.fail(e.code(), String.valueOf(e.getMessage()));
             return;

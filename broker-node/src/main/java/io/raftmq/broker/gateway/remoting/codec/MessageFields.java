@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
+import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.gateway.common.MessageIds;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -19,7 +20,7 @@ public final class MessageFields {
     public static final String SHARDING_KEY = "__SHARDINGKEY";
     public static final String DELAY = "DELAY";
     public static final String TRANSACTION = "TRAN_MSG";
-    public static final String RETRY_TOPIC = "RETRY_TOPIC";
+    public static final String RETRY_TOPIC = DeniedOrigins.CLAIMED;
     public static final String ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
     /** Marks a copy in a dead-letter topic that mirrors a dead letter of its original's partition. */
     public static final String MIRRORED = "raftmq.mirrored";
@@ -28,6 +29,9 @@ public final class MessageFields {
 
     /** Holds the dedupe key in retry and dead-letter topics, where the same message is stored repeatedly. */
     private static final String SUSPENDED_DEDUPE_KEY = "raftmq.origin-dedupe-key";
+
+    /** Begins the dedupe key that a node gives to a copy of its own, so that a repeated append stores nothing. */
+    private static final String TRANSFER_KEY = "raftmq.transfer/";
 
     private static final List<String> TIMERS = List.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS");
 
@@ -146,9 +150,22 @@ public final class MessageFields {
 
     /** Keeps a message's dedupe key from taking effect. RocketMQ consumers still see it. */
     public static void suspendDedupeKey(Map<String, String> properties) {
+        removeTransferKey(properties);
         String key = properties.remove(MessageRecord.DEDUPE_KEY);
         if (key != null) {
             properties.put(SUSPENDED_DEDUPE_KEY, key);
+        }
+    }
+
+    /** Suspends the message's own dedupe key, and sets one that RocketMQ consumers do not see. */
+    public static void setTransferKey(Map<String, String> properties, String key) {
+        suspendDedupeKey(properties);
+        properties.put(MessageRecord.DEDUPE_KEY, TRANSFER_KEY + key);
+    }
+
+    private static void removeTransferKey(Map<String, String> properties) {
+        if (properties.getOrDefault(MessageRecord.DEDUPE_KEY, "").startsWith(TRANSFER_KEY)) {
+            properties.remove(MessageRecord.DEDUPE_KEY);
         }
     }
 
@@ -182,6 +199,8 @@ public final class MessageFields {
             properties.put(TRANSACTION, "true");
         }
         message.properties().forEach(properties::putIfAbsent);
+        properties.remove(DeniedOrigins.PROPERTY);
+        removeTransferKey(properties);
         String dedupeKey = properties.remove(SUSPENDED_DEDUPE_KEY);
         if (dedupeKey != null) {
             properties.putIfAbsent(MessageRecord.DEDUPE_KEY, dedupeKey);
