@@ -1,5 +1,7 @@
 package io.raftmq.broker.metrics;
 
+import java.util.List;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.Locale;
 
@@ -24,6 +26,13 @@ public record Refusal(
                 "",
                 "the members have different filters, so messages can be delayed or repeated",
                 "Finish or roll back the deployment. To keep both filters, copy the group with raftmq group clone and use one group for each.");
+    }
+
+    /** A reader of a group's dead letters gets none of those in the group's former topics that it has no grant for. */
+    public static Refusal ofFormerTopics(String reader, String owner, String user, List<String> denied) {
+        return new Refusal(Kind.PERMISSION, "native", reader, SystemTopic.DLQ.of(owner), "",
+                "user " + user + " gets no dead letters that group " + owner + " may have in its former topics " + denied,
+                "They are kept. To read them, add a grant for each topic: raftmq user alter " + user + " --receive " + denied.get(0));
     }
 
     public enum Kind {

@@ -49,9 +49,11 @@ final class GroupCalls {
         return find(group).map(Descriptions::group);
     }
 
-    private Optional<DescribeGroupResponse> find(String group) {
-        DescribeGroupRequest request =
-                DescribeGroupRequest.newBuilder().setGroup(group).build();
+    Optional<DescribeGroupResponse> find(String group) {
+        return find(DescribeGroupRequest.newBuilder().setGroup(group).build());
+    }
+
+    private Optional<DescribeGroupResponse> find(DescribeGroupRequest request) {
         try {
             return Optional.of(metadata.call(ApiKey.DESCRIBE_GROUP, request));
         } catch (RaftMqException e) {
@@ -94,7 +96,7 @@ final class GroupCalls {
     /** Where dead letters that fit may be. */
     List<TopicPartition> deadLetterPartitions(String group, DeadLetterFilter filter) {
         MessageId id = filter.messageId();
-        List<String> names = filter.topic() != null ? List.of(filter.topic()) : topicsOf(group);
+        List<String> names = filter.topic() != null ? List.of(filter.topic()) : topicsOf(group, true);
         return names.stream()
                 .flatMap(topic ->
                         (filter.topic() != null ? topics.partitions(topic) : topics.partitionsIfAny(topic)).stream())
@@ -117,26 +119,24 @@ final class GroupCalls {
 
     /** A dead letter queue lies in all partitions of all topics that its group has subscribed to. */
     private List<TopicPartition> deadLetterPartitions(String queue) {
-        return topicsOf(SystemTopic.DLQ.group(queue)).stream()
+        return topicsOf(SystemTopic.DLQ.group(queue), false).stream()
                 .flatMap(topic -> topics.partitionsIfAny(topic).stream()
                         .map(partition -> new TopicPartition(queue + '/' + topic, partition.partition())))
                 .toList();
     }
 
-    private List<String> topicsOf(String group) {
-        return deadLetterTopics(group)
+    /** @param reading the letters, not only their figures: the node reports the former topics that are left out for lack of a grant */
+    private List<String> topicsOf(String group, boolean reading) {
+        DescribeGroupResponse found = find(DescribeGroupRequest.newBuilder().setGroup(group).setForDeadLetters(reading).build())
                 .orElseThrow(() -> new RaftMqException(
                         FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group));
+        return deadLetterTopics(found).toList();
     }
 
-    /** The topics in which a group may have dead letters; empty if there is no such group. */
-    Optional<List<String>> deadLetterTopics(String group) {
-        return find(group)
-                .map(found -> Stream.concat(
-                                found.getSubscriptionsList().stream().map(Subscription::getTopic),
-                                found.getFormerTopicsList().stream())
-                        .filter(topic -> !SystemTopic.DLQ.matches(topic))
-                        .sorted()
-                        .toList());
+    /** The topics in which a group may have dead letters. */
+    static Stream<String> deadLetterTopics(DescribeGroupResponse group) {
+        return Stream.concat(group.getSubscriptionsList().stream().map(Subscription::getTopic), group.getFormerTopicsList().stream())
+                .filter(topic -> !SystemTopic.DLQ.matches(topic))
+                .sorted();
     }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.client.admin;
 
+import io.raftmq.client.wire.proto.DescribeGroupResponse;
+import java.util.HashSet;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
@@ -62,19 +64,26 @@ final class LedgerCalls {
         if (wait.isNegative() || wait.isZero()) {
             throw new IllegalArgumentException("wait must be positive");
         }
-        GroupDescription known = groups.describe(group).orElse(null);
+        DescribeGroupResponse found = groups.find(group).orElse(null);
+        GroupDescription known = found == null ? null : Descriptions.group(found);
+        List<GroupLedger.Unavailable> unavailable = new ArrayList<>();
         Set<String> subscribed =
                 known == null ? Set.of() : known.subscriptions().keySet();
-        Set<String> named = expand(topics.isEmpty() ? subscribed : topics);
+        Set<String> named = expand(topics.isEmpty() ? subscribed : topics, unavailable);
         Map<String, Integer> sizes = sizes(named, topics);
         if (topics.isEmpty()) {
             // Pull consumers subscribe to nothing, and a classic group only to the topics of its live members.
             boolean search = known == null || known.classic() || subscribed.isEmpty();
+            Set<String> former = new HashSet<>();
+            if (found != null) {
+                former.addAll(found.getFormerTopicsList());
+                found.getDeniedTopicsList().forEach(topic -> unavailable.add(denied(topic)));
+            }
             for (TopicInfo topic : metadata.metadata(List.of()).getTopicsList()) {
                 if (group.equals(SystemTopic.groupOf(topic.getName()))) {
                     named.add(topic.getName());
                 }
-                if (search || named.contains(topic.getName())) {
+                if (search || former.contains(topic.getName()) || named.contains(topic.getName())) {
                     sizes.put(topic.getName(), topic.getPartitionsCount());
                 }
             }
@@ -87,7 +96,6 @@ final class LedgerCalls {
             throw new RaftMqException(FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group);
         }
         List<GroupLedger.Partition> partitions = new ArrayList<>();
-        List<GroupLedger.Unavailable> unavailable = new ArrayList<>();
         for (Result result : results) {
             TopicPartition at = result.at();
             RaftMqException failure = result.failure();
@@ -104,19 +112,25 @@ final class LedgerCalls {
     }
 
     /** Replaces a dead letter queue with its part in each of its group's topics. */
-    private Set<String> expand(Collection<String> topics) {
+    private Set<String> expand(Collection<String> topics, List<GroupLedger.Unavailable> unavailable) {
         Set<String> all = new TreeSet<>();
         for (String name : topics) {
             if (SystemTopic.DLQ.matches(name) && !SystemTopic.isNarrowed(name)) {
                 String owner = SystemTopic.DLQ.group(name);
-                groups.deadLetterTopics(owner)
-                        .orElse(List.of())
-                        .forEach(topic -> all.add(SystemTopic.DLQ.of(owner, topic)));
+                groups.find(owner).ifPresent(found -> {
+                    GroupCalls.deadLetterTopics(found).forEach(topic -> all.add(SystemTopic.DLQ.of(owner, topic)));
+                    found.getDeniedTopicsList().forEach(topic -> unavailable.add(denied(SystemTopic.DLQ.of(owner, topic))));
+                });
             } else {
                 all.add(name);
             }
         }
         return all;
+    }
+
+    /** The user is not told how many partitions it has, so the first stands for all. */
+    private static GroupLedger.Unavailable denied(String topic) {
+        return new GroupLedger.Unavailable(topic, 0, "this user may not receive from the former topic, so none of its partitions is counted");
     }
 
     /** The numbers of partitions. A group may subscribe to a topic that does not exist. */

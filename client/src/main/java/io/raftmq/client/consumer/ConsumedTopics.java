@@ -38,6 +38,7 @@ final class ConsumedTopics {
     private final RouteSearch search;
     private final Duration patience;
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final AtomicBoolean warnedOfDenied = new AtomicBoolean();
     private volatile List<String> names;
 
     ConsumedTopics(
@@ -122,7 +123,7 @@ final class ConsumedTopics {
         if (waits || missing.size() == subscribed.size()) {
             return CompletableFuture.completedFuture(waits);
         }
-        return describe(group)
+        return describe(group, false)
                 .handle((known, failure) ->
                         failure == null && topicsOf(known).toList().containsAll(missing));
     }
@@ -150,17 +151,25 @@ final class ConsumedTopics {
         if (!isQueue(name)) {
             return CompletableFuture.completedFuture(List.of(name));
         }
-        return describe(SystemTopic.DLQ.group(name))
-                .thenApply(owner -> Stream.concat(topicsOf(owner), owner.getFormerTopicsList().stream())
+        return describe(SystemTopic.DLQ.group(name), true)
+                .thenApply(owner -> Stream.concat(topicsOf(owner), readableFormerTopics(owner))
                         .filter(topic -> !isQueue(topic))
                         .map(topic -> ConsumedTopic.deadLetters(name, topic))
                         .toList());
     }
 
-    private CompletableFuture<DescribeGroupResponse> describe(String group) {
+    private CompletableFuture<DescribeGroupResponse> describe(String group, boolean forDeadLetters) {
         DescribeGroupRequest request =
-                DescribeGroupRequest.newBuilder().setGroup(group).build();
+                DescribeGroupRequest.newBuilder().setGroup(group).setForDeadLetters(forDeadLetters).build();
         return cluster.call(ApiKey.DESCRIBE_GROUP, request, patience);
+    }
+
+    private Stream<String> readableFormerTopics(DescribeGroupResponse owner) {
+        List<String> denied = owner.getDeniedTopicsList();
+        if (!denied.isEmpty() && !warnedOfDenied.getAndSet(true)) {
+            LOG.warn("dead letters of group {} in its former topics {} are not consumed: this user may not receive from them", owner.getGroup(), denied);
+        }
+        return owner.getFormerTopicsList().stream();
     }
 
     private static Stream<String> topicsOf(DescribeGroupResponse group) {

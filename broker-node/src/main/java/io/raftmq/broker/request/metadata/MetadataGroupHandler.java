@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.metadata;
 
+import java.util.function.UnaryOperator;
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.MetadataForwarder;
@@ -19,11 +20,15 @@ final class MetadataGroupHandler<Q extends Message> implements ApiHandler<Q> {
 
     @Override
     public void handle(Call call, Q request) {
+        handle(call, request, UnaryOperator.identity());
+    }
+
+    void handle(Call call, Q request, UnaryOperator<Message> amend) {
         CompletableFuture<? extends Message> result =
                 call.caller().isFromNode() ? gateway.callHere(api, request) : gateway.call(api, request);
         result.whenComplete((answer, thrown) -> {
             if (thrown == null) {
-                call.answer(answer);
+                call.answer(amend.apply(answer));
             } else {
                 call.fail(gateway.failure(thrown));
             }

@@ -1,5 +1,8 @@
 package io.raftmq.broker.request.metadata;
 
+import io.raftmq.broker.access.Principal;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
@@ -42,6 +45,7 @@ final class SubscribeHandler implements ApiHandler<SubscribeRequest> {
                 call.fail(ErrorCode.BAD_FILTER, problem);
                 return;
             }
+            reportDeniedLetters(call, request.getGroup(), subscription.getTopic());
             subscription.clearWider().clearNarrower().clearUnrelated();
             if (group != null && group.isAssigned()) {
                 compare(subscription, group);
@@ -58,6 +62,17 @@ final class SubscribeHandler implements ApiHandler<SubscribeRequest> {
                     "Stop them, and it continues at their positions."));
         }
         metadataGroup.handle(call, request.build());
+    }
+
+    private void reportDeniedLetters(Call call, String reader, String topic) {
+        Principal user = call.caller().session().principal();
+        if (user != null && SystemTopic.DLQ.matches(topic)) {
+            String owner = SystemTopic.DLQ.group(topic);
+            image.get().group(owner)
+                    .map(group -> Access.unreadable(group.formerTopics(), user, image.get()))
+                    .filter(denied -> !denied.isEmpty())
+                    .ifPresent(denied -> refusals.report(Refusal.ofFormerTopics(reader, owner, user.name(), denied)));
+        }
     }
 
     private static void compare(Subscription.Builder subscription, ConsumerGroup group) {

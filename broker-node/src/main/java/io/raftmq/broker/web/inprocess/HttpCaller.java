@@ -1,6 +1,8 @@
 package io.raftmq.broker.web.inprocess;
 
 import com.google.protobuf.Message;
+import io.raftmq.broker.access.Principal;
+import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
@@ -16,6 +18,11 @@ record HttpCaller(InProcessClients shared, InProcessClients.Identity identity, E
     @Override
     public String id() {
         return InProcessClients.CLIENT_ID + "-1";
+    }
+
+    @Override
+    public @Nullable Principal user() {
+        return identity.user();
     }
 
     @Override

@@ -134,7 +134,7 @@ final class Feed {
             List<Part> parts = new ArrayList<>();
             for (String topic : topics) {
                 String deadLettersOf = Sources.deadLettersOf(image, topic);
-                for (Topic each : Sources.behind(image, topic)) {
+                for (Topic each : Sources.behind(image, topic, client.user())) {
                     for (int partition = 0; partition < each.partitions(); partition++) {
                         if (covers(number, partition)) {
                             parts.add(new Part(topic, new Source(each.uid(), partition, deadLettersOf)));

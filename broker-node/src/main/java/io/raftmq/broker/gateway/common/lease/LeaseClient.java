@@ -1,6 +1,8 @@
 package io.raftmq.broker.gateway.common.lease;
 
 import com.google.protobuf.Message;
+import io.raftmq.broker.access.Principal;
+import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
@@ -16,6 +18,9 @@ import java.util.function.BooleanSupplier;
 /** The client for which a {@link LeaseConsumer} acts. Its futures complete on its event loop. */
 public interface LeaseClient {
     String id();
+
+    /** Null if it has not logged in. */
+    @Nullable Principal user();
 
     /** From any thread. */
     boolean isOpen();

@@ -1,5 +1,8 @@
 package io.raftmq.broker.gateway.common.lease;
 
+import io.raftmq.broker.access.Principal;
+import org.jspecify.annotations.Nullable;
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -37,6 +40,14 @@ public final class Sources {
                 ? List.of(TopicNames.toNative(name))
                 : image.group(group).map(ConsumerGroup::deadLetterTopics).orElse(List.of());
         return names.stream().flatMap(each -> image.topic(each).stream()).toList();
+    }
+
+    /** The same, without the group's former topics that the user may not read. Subscribing reports those. */
+    static List<Topic> behind(MetadataImage image, String name, @Nullable Principal user) {
+        List<String> denied = image.group(deadLettersOf(image, name))
+                .map(owner -> Access.unreadable(owner.formerTopics(), user, image))
+                .orElse(List.of());
+        return behind(image, name).stream().filter(topic -> !denied.contains(topic.name())).toList();
     }
 
     /** Whether a group subscribes to dead letters, so that it may hold two messages with one position in a partition. */

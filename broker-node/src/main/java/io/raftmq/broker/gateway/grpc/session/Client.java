@@ -76,6 +76,7 @@ public final class Client implements LeaseClient {
         return software.startsWith("JAVA");
     }
 
+    @Override
     public @Nullable Principal user() {
         return user;
     }
