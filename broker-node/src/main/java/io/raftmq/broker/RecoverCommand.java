@@ -141,7 +141,8 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void coordinate(Coordinator coordinator) {
-        Coordinator.Proposal proposal = confirm ? coordinator.confirm(coordinator.propose(), allowEmpty) : coordinator.propose();
+        Coordinator.Proposal proposal =
+                confirm ? coordinator.confirm(coordinator.propose(), allowEmpty) : coordinator.propose();
         if (!json) {
             print(RecoveryReport.text(proposal.plan()));
             if (coordinator.repairedEntries() > 0) {

@@ -227,7 +227,9 @@ class BackupEdgesTest {
             }
         });
 
-        assertThat(tool.run(1, "backup verify STORE")).contains("partition 1 of topic part is missing").doesNotContain("fresh");
+        assertThat(tool.run(1, "backup verify STORE"))
+                .contains("partition 1 of topic part is missing")
+                .doesNotContain("fresh");
         assertThat(tool.run(1, "backup prune STORE --keep 1 --yes")).contains("finish that restore");
     }
 

@@ -1,51 +1,51 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.Producer;
-import io.raftmq.client.PartitionUsage;
-import io.raftmq.client.Admin;
-import io.raftmq.client.SimpleConsumerOptions;
-import java.nio.file.Path;
-import io.raftmq.client.TopicPartition;
-import java.util.concurrent.CompletableFuture;
-import io.raftmq.broker.partition.model.DeadLetterNames;
-import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.net.http.HttpClient;
-import io.raftmq.client.wire.SystemTopic;
-import java.util.Base64;
-import java.net.URI;
-import io.raftmq.client.DeadLetterFilter;
-import io.raftmq.client.MessageView;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.TimeUnit;
-import io.raftmq.client.SimpleConsumer;
-import io.raftmq.client.wire.proto.RestoreMetadataRequest;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.raftmq.meta.record.FeatureLevel;
-import org.junit.jupiter.api.Test;
-import io.raftmq.client.StartFrom;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import io.raftmq.client.wire.scram.ClusterKey;
-import java.util.Optional;
-import io.raftmq.client.admin.ClusterAdmin;
-import java.util.List;
-import java.util.Map;
-import io.raftmq.client.GroupLedger;
-import org.junit.jupiter.api.AfterAll;
-import io.raftmq.store.GroupId;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import java.util.HashSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.GroupLedger;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.PartitionUsage;
+import io.raftmq.client.Producer;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
+import io.raftmq.client.admin.ClusterAdmin;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.RestoreMetadataRequest;
+import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.GroupId;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who may read and write retries and dead letters, and how they are transferred, on one node that requires authentication. */
 @Tag("cluster")
@@ -80,19 +80,29 @@ class FailedMessagesTest {
         try (Orders stranger = user("stranger-" + kind, List.of(), name);
                 Orders member = user("member-" + kind, List.of(name), name);
                 RemotingProbe classic = gateway.loggedIn("member-" + kind)) {
-            assertThat(classic.ask(new RemotingRequests(name, name, "host@1", uid(name)).of(34)).code()).isZero();
+            assertThat(classic.ask(new RemotingRequests(name, name, "host@1", uid(name)).of(34))
+                            .code())
+                    .isZero();
             Nodes.await("a classic group", () -> gateway.image().group(name).isPresent());
-            send(stranger, Message.builder(kind.of(name)).property("RETRY_TOPIC", name).body("forged"));
-            send(member, Message.builder(kind.of(name)).property("RETRY_TOPIC", name).body("real"));
+            send(
+                    stranger,
+                    Message.builder(kind.of(name)).property("RETRY_TOPIC", name).body("forged"));
+            send(
+                    member,
+                    Message.builder(kind.of(name)).property("RETRY_TOPIC", name).body("real"));
         }
         admin.deleteUser("member-" + kind);
-        Nodes.await("no members", () -> admin.describeGroup(name).orElseThrow().members().isEmpty());
+        Nodes.await(
+                "no members",
+                () -> admin.describeGroup(name).orElseThrow().members().isEmpty());
 
         Set<String> adopted = new HashSet<>();
         try (SimpleConsumer consumer = root.consumer(name, name)) {
             Nodes.await("a copy", () -> {
-                consumer.receive(9, Duration.ofHours(1), Duration.ofMillis(100)).forEach(retry -> adopted.add(retry.bodyAsString()));
-                letters(admin, name).forEach(letter -> adopted.add(letter.message().bodyAsString()));
+                consumer.receive(9, Duration.ofHours(1), Duration.ofMillis(100))
+                        .forEach(retry -> adopted.add(retry.bodyAsString()));
+                letters(admin, name)
+                        .forEach(letter -> adopted.add(letter.message().bodyAsString()));
                 return !adopted.isEmpty();
             });
         }
@@ -107,12 +117,18 @@ class FailedMessagesTest {
         root.create("twice", 1);
         root.create("%DEAD%twice", 0);
         reject("twice", "twice");
-        Nodes.await("the copy is stored and handled", () -> admin.groupLedger("twice").counts("%DEAD%twice").of(GroupLedger.Part.COMMITTED) == 1);
+        Nodes.await(
+                "the copy is stored and handled",
+                () -> admin.groupLedger("twice").counts("%DEAD%twice").of(GroupLedger.Part.COMMITTED) == 1);
 
         // As after a leader change between the append and the storing of the position.
         CompletableFuture<Object> forgotten = new CompletableFuture<>();
-        gateway.node.view().partitions().get(new GroupId(uid("twice"), 0))
-                .whileLeading(leader -> forgotten.complete(leader.leader().decideDeleteGroup(DeadLetterNames.ofMirror("twice"), leader.nowMs())));
+        gateway.node
+                .view()
+                .partitions()
+                .get(new GroupId(uid("twice"), 0))
+                .whileLeading(leader -> forgotten.complete(
+                        leader.leader().decideDeleteGroup(DeadLetterNames.ofMirror("twice"), leader.nowMs())));
         forgotten.get(1, TimeUnit.MINUTES);
         root.send("twice", 1, 2);
         reject("twice", "twice");
@@ -131,13 +147,19 @@ class FailedMessagesTest {
         }
         for (String group : stuck) {
             RestoreMetadataRequest.Builder leaderless = RestoreMetadataRequest.newBuilder();
-            leaderless.getCreateBuilder().setFirstPartitions(1).getTopicBuilder().setName("%DEAD%" + group).setPartitions(1);
+            leaderless
+                    .getCreateBuilder()
+                    .setFirstPartitions(1)
+                    .getTopicBuilder()
+                    .setName("%DEAD%" + group)
+                    .setPartitions(1);
             ((ClusterAdmin) admin).backups().restore(leaderless);
         }
         try {
             for (long offset : List.of(0L, 1L)) {
                 reject("healthy", "busy");
-                Nodes.await("copy " + offset, () -> stored("%DEAD%healthy", offset).isPresent());
+                Nodes.await(
+                        "copy " + offset, () -> stored("%DEAD%healthy", offset).isPresent());
             }
         } finally {
             stuck.forEach(group -> admin.deleteTopic("%DEAD%" + group));
@@ -150,14 +172,18 @@ class FailedMessagesTest {
         try (Orders user = user("reader", List.of("new"), "mover", "native", "http");
                 SimpleConsumer reader = user.consumer("native", "%DLQ%mover")) {
             assertThat(Orders.lease(reader, 1).get(0).bodyAsString()).startsWith("new#");
-            assertThat(letters(user.client().admin(), "mover")).extracting(DeadLetter::topic).containsExactly("new");
+            assertThat(letters(user.client().admin(), "mover"))
+                    .extracting(DeadLetter::topic)
+                    .containsExactly("new");
             Nodes.await("a letter over HTTP", () -> receiveOverHttp().contains("new#"));
             assertThat(receiveOverHttp()).doesNotContain("FORBIDDEN", "old#");
-            assertThat(List.of("mover", "native", "http")).allMatch(group -> refusals(group).contains("--receive old"));
+            assertThat(List.of("mover", "native", "http"))
+                    .allMatch(group -> refusals(group).contains("--receive old"));
             assertThat(user.client().admin().groupLedger("native").unavailable())
                     .extracting(GroupLedger.Unavailable::topic)
                     .contains("%DLQ%mover/old");
-            assertThat(user.client().admin().deleteDeadLetters("mover", DeadLetterFilter.all())).isOne();
+            assertThat(user.client().admin().deleteDeadLetters("mover", DeadLetterFilter.all()))
+                    .isOne();
         }
         try (SimpleConsumer granted = root.consumer("native", "%DLQ%mover")) {
             assertThat(Orders.lease(granted, 1).get(0).bodyAsString()).startsWith("old#");
@@ -169,24 +195,37 @@ class FailedMessagesTest {
         moveWithDeadLetters("owner", "before", "after");
 
         assertThat(admin.usage(List.of("before")).partitions().get(0).groups())
-                .extracting(PartitionUsage.Group::deadLetters).containsExactly(1L);
-        assertThat(admin.groupLedger("owner", List.of(), Duration.ofMinutes(1)).counts().of(GroupLedger.Part.DEAD_LETTERED)).isEqualTo(2);
+                .extracting(PartitionUsage.Group::deadLetters)
+                .containsExactly(1L);
+        assertThat(admin.groupLedger("owner", List.of(), Duration.ofMinutes(1))
+                        .counts()
+                        .of(GroupLedger.Part.DEAD_LETTERED))
+                .isEqualTo(2);
 
         admin.createUser(new User("watcher", false, User.Grants.NONE, false, true), GuardedGateway.PASSWORD);
-        Nodes.await("the statistics", () -> http("watcher", "GET", "/groups/owner/lag", "").contains("\"deadLetters\":2"));
-        assertThat(http("watcher", "GET", "/groups/owner/ledger", "")).contains("\"before\"").doesNotContain("may not");
+        Nodes.await(
+                "the statistics",
+                () -> http("watcher", "GET", "/groups/owner/lag", "").contains("\"deadLetters\":2"));
+        assertThat(http("watcher", "GET", "/groups/owner/ledger", ""))
+                .contains("\"before\"")
+                .doesNotContain("may not");
 
         admin.deleteTopic("before");
         root.create("before", 1);
-        assertThat(admin.groupLedger("owner", List.of(), Duration.ofMinutes(1)).topics()).containsExactly("after");
+        assertThat(admin.groupLedger("owner", List.of(), Duration.ofMinutes(1)).topics())
+                .containsExactly("after");
     }
 
     private static void moveWithDeadLetters(String group, String from, String to) throws Exception {
         root.create(from, 1);
         root.create(to, 1);
         reject(group, from);
-        try (SimpleConsumer moved = root.client().simpleConsumer(SimpleConsumerOptions.builder(group)
-                .subscribe(to).revision(1).startFrom(StartFrom.earliest()).build())) {
+        try (SimpleConsumer moved = root.client()
+                .simpleConsumer(SimpleConsumerOptions.builder(group)
+                        .subscribe(to)
+                        .revision(1)
+                        .startFrom(StartFrom.earliest())
+                        .build())) {
             moved.reject(Orders.lease(moved, 1).get(0), "no");
         }
     }
@@ -197,12 +236,15 @@ class FailedMessagesTest {
 
     private static String http(String user, String method, String path, String body) throws Exception {
         byte[] login = (user + ":" + new String(GuardedGateway.PASSWORD)).getBytes(UTF_8);
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway.node.httpPort() + "/api/v1" + path))
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + gateway.node.httpPort() + "/api/v1" + path))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     private static Orders user(String name, List<String> receive, String... groups) {

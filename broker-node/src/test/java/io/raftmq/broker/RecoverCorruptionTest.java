@@ -1,14 +1,5 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.PushConsumerOptions;
-import java.util.stream.LongStream;
-import io.raftmq.store.raft.StoredReplica;
-import io.raftmq.client.PushConsumer;
-import io.raftmq.client.PushMode;
-import java.nio.ByteBuffer;
-import io.raftmq.client.GroupDescription;
-import io.raftmq.client.ConsumeResult;
-import io.raftmq.store.commitlog.api.LogRecord;
 import static io.raftmq.broker.StoredEntry.inMetadata;
 import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,19 +7,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Survivor;
+import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.GroupDescription;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
+import io.raftmq.client.PushConsumer;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.PushMode;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.raft.StoredReplica;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,7 +158,8 @@ final class RecoverCorruptionTest {
                 orders.send("forked", 0, 3);
                 orders.create("torn", 3);
             }
-            stopWithNodeTwoBehind(cluster, orders -> List.of("named", "forked", "torn").forEach(topic -> orders.send(topic, 3, 5)));
+            stopWithNodeTwoBehind(
+                    cluster, orders -> List.of("named", "forked", "torn").forEach(topic -> orders.send(topic, 3, 5)));
             appendUncommitted(cluster, 2, forked);
             inPartition(cluster.directory(1), "torn#3.").losePayload();
             forgetState(cluster, 1);
@@ -253,7 +254,8 @@ final class RecoverCorruptionTest {
                             .hasSize(1);
                 }
                 orders.send("kept", 3, 4);
-                long version = cluster.node(1).api().image().groups().get("soloist").version();
+                long version =
+                        cluster.node(1).api().image().groups().get("soloist").version();
                 consumeExclusively(orders);
                 assertThat(orders.client().admin().describeGroup("soloist").orElseThrow())
                         .as("it continues without a takeover, which waits for a session and needs level 4")
@@ -275,11 +277,23 @@ final class RecoverCorruptionTest {
     }
 
     private static void consumeExclusively(Orders orders) throws Exception {
-        try (PushConsumer consumer = orders.client().pushConsumer(
-                PushConsumerOptions.builder("soloist").mode(PushMode.EXCLUSIVE).subscribe("kept").startFrom(StartFrom.earliest()).build(),
-                message -> ConsumeResult.SUCCESS)) {
+        try (PushConsumer consumer = orders.client()
+                .pushConsumer(
+                        PushConsumerOptions.builder("soloist")
+                                .mode(PushMode.EXCLUSIVE)
+                                .subscribe("kept")
+                                .startFrom(StartFrom.earliest())
+                                .build(),
+                        message -> ConsumeResult.SUCCESS)) {
             consumer.start();
-            Nodes.await("the commit", () -> orders.client().admin().groupProgress("soloist", "kept").get(0).lag() == 0);
+            Nodes.await(
+                    "the commit",
+                    () -> orders.client()
+                                    .admin()
+                                    .groupProgress("soloist", "kept")
+                                    .get(0)
+                                    .lag()
+                            == 0);
         }
     }
 
@@ -363,9 +377,16 @@ final class RecoverCorruptionTest {
     private static void appendUncommitted(TestCluster cluster, int node, GroupId id) {
         RecoverRun.change(cluster, node, store -> {
             StoredReplica log = store.replica(id);
-            store.gaps().fill(id, LongStream.rangeClosed(1, 50)
-                    .mapToObj(i -> new LogRecord(LogRecord.Kind.NO_OP, log.lastIndex() + i, log.lastTerm(), ByteBuffer.allocate(0)))
-                    .toList());
+            store.gaps()
+                    .fill(
+                            id,
+                            LongStream.rangeClosed(1, 50)
+                                    .mapToObj(i -> new LogRecord(
+                                            LogRecord.Kind.NO_OP,
+                                            log.lastIndex() + i,
+                                            log.lastTerm(),
+                                            ByteBuffer.allocate(0)))
+                                    .toList());
         });
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -67,8 +67,8 @@ record RecoverRun(int status, String output) {
     }
 
     static void change(TestCluster cluster, int node, Consumer<StoppedStore> change) {
-        RaftStoreOptions options =
-                RaftStoreOptions.of(cluster.directory(node).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
+        RaftStoreOptions options = RaftStoreOptions.of(
+                cluster.directory(node).resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
         try (StoppedStore store = StoppedStore.open(
                 options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20)), (what, cause) -> {
                     throw new AssertionError(what, cause);

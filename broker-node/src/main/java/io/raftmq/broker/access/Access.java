@@ -1,6 +1,5 @@
 package io.raftmq.broker.access;
 
-import java.util.List;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.scram.ClusterKey;
 import io.raftmq.client.wire.scram.Verifier;
@@ -9,6 +8,7 @@ import io.raftmq.meta.model.User;
 import io.raftmq.meta.runtime.MetadataService;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +135,10 @@ public final class Access {
 
     /** Those of the topics that exist, and that a client may not receive from. */
     public static List<String> unreadable(List<String> topics, @Nullable Principal who, MetadataImage image) {
-        return topics.stream().filter(reads(who, image).negate()).filter(topic -> image.topic(topic).isPresent()).toList();
+        return topics.stream()
+                .filter(reads(who, image).negate())
+                .filter(topic -> image.topic(topic).isPresent())
+                .toList();
     }
 
     /** What a password is checked with. For an unknown user it is one that fits no password, and always the same. */

@@ -1,17 +1,17 @@
 package io.raftmq.broker.access;
 
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.Arrays;
-import java.util.SortedSet;
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
+import io.raftmq.meta.model.ConsumerGroup;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.raftmq.client.wire.MessageRecord;
 import java.util.Map;
-import io.raftmq.meta.model.ConsumerGroup;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that a message in a retry or dead-letter topic cannot be a copy from, because its sender could not read them. They are
@@ -40,9 +40,11 @@ public final class DeniedOrigins {
 
     /** Marks the copies with those of their claimed topics and of the group's that the sender may not read. */
     public static UnaryOperator<MessageRecord> marker(Predicate<String> mayRead, @Nullable ConsumerGroup group) {
-        List<String> ofGroup = group == null ? List.of() : group.subscriptions().keySet().stream()
-                .filter(topic -> !SystemTopic.DLQ.matches(topic) && !mayRead.test(topic))
-                .toList();
+        List<String> ofGroup = group == null
+                ? List.of()
+                : group.subscriptions().keySet().stream()
+                        .filter(topic -> !SystemTopic.DLQ.matches(topic) && !mayRead.test(topic))
+                        .toList();
         return copy -> {
             SortedSet<String> denied = of(copy);
             denied.addAll(ofGroup);
@@ -57,7 +59,22 @@ public final class DeniedOrigins {
     private static MessageRecord marked(MessageRecord copy, SortedSet<String> denied) {
         Map<String, String> properties = new LinkedHashMap<>(copy.properties());
         properties.put(PROPERTY, String.join(",", denied));
-        return new MessageRecord(copy.attributes(), copy.bornMs(), copy.body(), copy.tag(), copy.keys(), copy.messageGroup(), copy.uniqueId(), properties,
-                copy.flag(), copy.bornHost(), copy.deliverAtMs(), copy.delayLevel(), copy.priority(), copy.transactionId(), copy.reconsumeTimes(), copy.ttlMs());
+        return new MessageRecord(
+                copy.attributes(),
+                copy.bornMs(),
+                copy.body(),
+                copy.tag(),
+                copy.keys(),
+                copy.messageGroup(),
+                copy.uniqueId(),
+                properties,
+                copy.flag(),
+                copy.bornHost(),
+                copy.deliverAtMs(),
+                copy.delayLevel(),
+                copy.priority(),
+                copy.transactionId(),
+                copy.reconsumeTimes(),
+                copy.ttlMs());
     }
 }

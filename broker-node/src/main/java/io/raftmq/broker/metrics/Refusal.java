@@ -1,8 +1,8 @@
 package io.raftmq.broker.metrics;
 
-import java.util.List;
-import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -30,9 +30,16 @@ public record Refusal(
 
     /** A reader of a group's dead letters gets none of those in the group's former topics that it has no grant for. */
     public static Refusal ofFormerTopics(String reader, String owner, String user, List<String> denied) {
-        return new Refusal(Kind.PERMISSION, "native", reader, SystemTopic.DLQ.of(owner), "",
-                "user " + user + " gets no dead letters that group " + owner + " may have in its former topics " + denied,
-                "They are kept. To read them, add a grant for each topic: raftmq user alter " + user + " --receive " + denied.get(0));
+        return new Refusal(
+                Kind.PERMISSION,
+                "native",
+                reader,
+                SystemTopic.DLQ.of(owner),
+                "",
+                "user " + user + " gets no dead letters that group " + owner + " may have in its former topics "
+                        + denied,
+                "They are kept. To read them, add a grant for each topic: raftmq user alter " + user + " --receive "
+                        + denied.get(0));
     }
 
     public enum Kind {

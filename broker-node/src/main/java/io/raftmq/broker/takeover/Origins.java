@@ -1,14 +1,14 @@
 package io.raftmq.broker.takeover;
 
-import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.access.DeniedOrigins;
+import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.OffsetId;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchResponse;
@@ -62,9 +62,15 @@ final class Origins {
                 .map(topic -> find(topic, copy))
                 .filter(Origin::stored)
                 .findFirst()
-                .or(() -> calls.image().topic(claimed).filter(topic -> !denied.contains(claimed)).map(topic -> find(topic, copy)))
-                .orElseThrow(() -> new CallFailedException(ErrorCode.MESSAGE_GONE,
-                        denied.contains(claimed) ? "its sender may not receive from its topic" : "its topic does not exist"));
+                .or(() -> calls.image()
+                        .topic(claimed)
+                        .filter(topic -> !denied.contains(claimed))
+                        .map(topic -> find(topic, copy)))
+                .orElseThrow(() -> new CallFailedException(
+                        ErrorCode.MESSAGE_GONE,
+                        denied.contains(claimed)
+                                ? "its sender may not receive from its topic"
+                                : "its topic does not exist"));
     }
 
     /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */

@@ -1,10 +1,6 @@
 package io.raftmq.broker.takeover;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
-import io.raftmq.broker.metrics.HiddenRefusals;
-import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.client.wire.SystemTopic;
@@ -17,15 +13,10 @@ import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, or whose dead letters have a

@@ -1,21 +1,20 @@
 package io.raftmq.broker.takeover;
 
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.gateway.common.Futures;
-import java.util.concurrent.ConcurrentHashMap;
-import io.raftmq.store.GroupId;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.store.GroupId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.raftmq.broker.metrics.Refusal;
-import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets {@link Backlog}s take turns on a few threads, each backlog on one at a time. One that fails rests for longer than its attempt
@@ -36,7 +35,13 @@ final class TransferPool implements AutoCloseable {
 
     /** Its queue holds each backlog at most once. */
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
-            THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), new DefaultThreadFactory("takeover", true), new ThreadPoolExecutor.DiscardPolicy());
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("takeover", true),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     private final Set<Key> submitted = ConcurrentHashMap.newKeySet();
     private final Map<Key, Failing> failing = new ConcurrentHashMap<>();
@@ -56,7 +61,8 @@ final class TransferPool implements AutoCloseable {
     /** Replaces the backlogs, and starts those that neither run nor rest. */
     void workOn(List<Backlog> backlogs) {
         Map<Key, Backlog> byKey = new HashMap<>();
-        backlogs.forEach(each -> byKey.put(new Key(each.kind(), each.group().name(), each.partition().id()), each));
+        backlogs.forEach(each -> byKey.put(
+                new Key(each.kind(), each.group().name(), each.partition().id()), each));
         current = byKey;
         failing.keySet().retainAll(byKey.keySet());
         for (Key key : byKey.keySet()) {
@@ -88,14 +94,27 @@ final class TransferPool implements AutoCloseable {
             failing.remove(key);
             return more;
         } catch (RuntimeException e) {
-            LOG.debug("group {}: a transfer from topic {} failed", key.group(), backlog.topic().name(), e);
+            LOG.debug(
+                    "group {}: a transfer from topic {} failed",
+                    key.group(),
+                    backlog.topic().name(),
+                    e);
             long now = System.nanoTime();
             long since = failing.getOrDefault(key, new Failing(start, start)).sinceNanos();
             failing.put(key, new Failing(since, now + Math.min(MAX_REST_NANOS, REST_PER_ATTEMPT * (now - start))));
-            if (now - since >= REPORT_AFTER_NANOS && !workers.isShutdown() && backlog.partition().status().leads()) {
-                refusals.report(new Refusal(Refusal.Kind.UNAVAILABLE, "rocketmq", key.group(), backlog.topic().name(), "",
-                        "retries or dead letters wait to be passed between classic and other consumers: " + Futures.cause(e),
-                        "The node keeps trying. If this lasts, check that the group is consuming, and run raftmq doctor."));
+            if (now - since >= REPORT_AFTER_NANOS
+                    && !workers.isShutdown()
+                    && backlog.partition().status().leads()) {
+                refusals.report(
+                        new Refusal(
+                                Refusal.Kind.UNAVAILABLE,
+                                "rocketmq",
+                                key.group(),
+                                backlog.topic().name(),
+                                "",
+                                "retries or dead letters wait to be passed between classic and other consumers: "
+                                        + Futures.cause(e),
+                                "The node keeps trying. If this lasts, check that the group is consuming, and run raftmq doctor."));
             }
             return false;
         }

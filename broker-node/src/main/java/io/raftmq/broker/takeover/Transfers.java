@@ -1,7 +1,6 @@
 package io.raftmq.broker.takeover;
 
 import io.raftmq.broker.access.DeniedOrigins;
-import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.StoredRecord;

@@ -127,7 +127,10 @@ final class GroupCalls {
 
     /** @param reading the letters, not only their figures: the node reports the former topics that are left out for lack of a grant */
     private List<String> topicsOf(String group, boolean reading) {
-        DescribeGroupResponse found = find(DescribeGroupRequest.newBuilder().setGroup(group).setForDeadLetters(reading).build())
+        DescribeGroupResponse found = find(DescribeGroupRequest.newBuilder()
+                        .setGroup(group)
+                        .setForDeadLetters(reading)
+                        .build())
                 .orElseThrow(() -> new RaftMqException(
                         FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group));
         return deadLetterTopics(found).toList();
@@ -135,7 +138,9 @@ final class GroupCalls {
 
     /** The topics in which a group may have dead letters. */
     static Stream<String> deadLetterTopics(DescribeGroupResponse group) {
-        return Stream.concat(group.getSubscriptionsList().stream().map(Subscription::getTopic), group.getFormerTopicsList().stream())
+        return Stream.concat(
+                        group.getSubscriptionsList().stream().map(Subscription::getTopic),
+                        group.getFormerTopicsList().stream())
                 .filter(topic -> !SystemTopic.DLQ.matches(topic))
                 .sorted();
     }

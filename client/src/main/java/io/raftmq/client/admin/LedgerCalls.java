@@ -1,7 +1,5 @@
 package io.raftmq.client.admin;
 
-import io.raftmq.client.wire.proto.DescribeGroupResponse;
-import java.util.HashSet;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
@@ -15,6 +13,7 @@ import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.GroupLedgerRequest;
 import io.raftmq.client.wire.proto.GroupLedgerResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
@@ -25,6 +24,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -119,7 +119,8 @@ final class LedgerCalls {
                 String owner = SystemTopic.DLQ.group(name);
                 groups.find(owner).ifPresent(found -> {
                     GroupCalls.deadLetterTopics(found).forEach(topic -> all.add(SystemTopic.DLQ.of(owner, topic)));
-                    found.getDeniedTopicsList().forEach(topic -> unavailable.add(denied(SystemTopic.DLQ.of(owner, topic))));
+                    found.getDeniedTopicsList()
+                            .forEach(topic -> unavailable.add(denied(SystemTopic.DLQ.of(owner, topic))));
                 });
             } else {
                 all.add(name);
@@ -130,7 +131,8 @@ final class LedgerCalls {
 
     /** The user is not told how many partitions it has, so the first stands for all. */
     private static GroupLedger.Unavailable denied(String topic) {
-        return new GroupLedger.Unavailable(topic, 0, "this user may not receive from the former topic, so none of its partitions is counted");
+        return new GroupLedger.Unavailable(
+                topic, 0, "this user may not receive from the former topic, so none of its partitions is counted");
     }
 
     /** The numbers of partitions. A group may subscribe to a topic that does not exist. */

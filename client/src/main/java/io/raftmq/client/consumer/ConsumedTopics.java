@@ -159,15 +159,20 @@ final class ConsumedTopics {
     }
 
     private CompletableFuture<DescribeGroupResponse> describe(String group, boolean forDeadLetters) {
-        DescribeGroupRequest request =
-                DescribeGroupRequest.newBuilder().setGroup(group).setForDeadLetters(forDeadLetters).build();
+        DescribeGroupRequest request = DescribeGroupRequest.newBuilder()
+                .setGroup(group)
+                .setForDeadLetters(forDeadLetters)
+                .build();
         return cluster.call(ApiKey.DESCRIBE_GROUP, request, patience);
     }
 
     private Stream<String> readableFormerTopics(DescribeGroupResponse owner) {
         List<String> denied = owner.getDeniedTopicsList();
         if (!denied.isEmpty() && !warnedOfDenied.getAndSet(true)) {
-            LOG.warn("dead letters of group {} in its former topics {} are not consumed: this user may not receive from them", owner.getGroup(), denied);
+            LOG.warn(
+                    "dead letters of group {} in its former topics {} are not consumed: this user may not receive from them",
+                    owner.getGroup(),
+                    denied);
         }
         return owner.getFormerTopicsList().stream();
     }

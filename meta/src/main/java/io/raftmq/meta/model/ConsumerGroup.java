@@ -244,7 +244,19 @@ public record ConsumerGroup(
     /** The same for a native member. The first one after a recovery decides between queue-bound and exclusive. */
     public ConsumerGroup joinedIn(GroupMode wanted) {
         return copyOf.equals(RECOVERED) && isAssigned() && wanted == GroupMode.EXCLUSIVE
-                ? new ConsumerGroup(name, wanted, firstVersion, version, revision, subscriptions, seen, "", false, storedSets, takenOver, formerTopics)
+                ? new ConsumerGroup(
+                        name,
+                        wanted,
+                        firstVersion,
+                        version,
+                        revision,
+                        subscriptions,
+                        seen,
+                        "",
+                        false,
+                        storedSets,
+                        takenOver,
+                        formerTopics)
                 : joined();
     }
 

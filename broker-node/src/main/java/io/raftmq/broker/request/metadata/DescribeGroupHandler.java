@@ -1,18 +1,18 @@
 package io.raftmq.broker.request.metadata;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.Call;
+import io.raftmq.broker.metrics.HiddenRefusals;
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
+import io.raftmq.meta.model.MetadataImage;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.broker.request.common.ApiHandler;
-import io.raftmq.broker.metrics.HiddenRefusals;
-import io.raftmq.client.wire.proto.DescribeGroupRequest;
-import io.raftmq.broker.access.Rights;
-import java.util.List;
-import io.raftmq.broker.access.Principal;
-import io.raftmq.broker.api.Call;
-import io.raftmq.broker.metrics.Refusal;
 
 /** DESCRIBE_GROUP: sets apart the former topics that the caller has no grant for. */
 final class DescribeGroupHandler implements ApiHandler<DescribeGroupRequest> {
@@ -20,7 +20,10 @@ final class DescribeGroupHandler implements ApiHandler<DescribeGroupRequest> {
     private final Supplier<MetadataImage> image;
     private final HiddenRefusals refusals;
 
-    DescribeGroupHandler(MetadataGroupHandler<DescribeGroupRequest> metadataGroup, Supplier<MetadataImage> image, HiddenRefusals refusals) {
+    DescribeGroupHandler(
+            MetadataGroupHandler<DescribeGroupRequest> metadataGroup,
+            Supplier<MetadataImage> image,
+            HiddenRefusals refusals) {
         this.metadataGroup = metadataGroup;
         this.image = image;
         this.refusals = refusals;
@@ -32,9 +35,12 @@ final class DescribeGroupHandler implements ApiHandler<DescribeGroupRequest> {
         metadataGroup.handle(call, request, answer -> withDenied((DescribeGroupResponse) answer, user, request));
     }
 
-    private DescribeGroupResponse withDenied(DescribeGroupResponse group, @Nullable Principal user, DescribeGroupRequest request) {
+    private DescribeGroupResponse withDenied(
+            DescribeGroupResponse group, @Nullable Principal user, DescribeGroupRequest request) {
         MetadataImage now = image.get();
-        List<String> former = group.getFormerTopicsList().stream().filter(topic -> now.topic(topic).isPresent()).toList();
+        List<String> former = group.getFormerTopicsList().stream()
+                .filter(topic -> now.topic(topic).isPresent())
+                .toList();
         List<String> denied = Access.unreadable(former, user, now);
         if (user != null && request.getForDeadLetters() && !denied.isEmpty()) {
             refusals.report(Refusal.ofFormerTopics(group.getGroup(), group.getGroup(), user.name(), denied));
@@ -43,7 +49,9 @@ final class DescribeGroupHandler implements ApiHandler<DescribeGroupRequest> {
         boolean observer = rights != null && rights.isObserver() && !request.getForDeadLetters();
         return group.toBuilder()
                 .clearFormerTopics()
-                .addAllFormerTopics(former.stream().filter(topic -> observer || !denied.contains(topic)).toList())
+                .addAllFormerTopics(former.stream()
+                        .filter(topic -> observer || !denied.contains(topic))
+                        .toList())
                 .addAllDeniedTopics(observer ? List.of() : denied)
                 .build();
     }

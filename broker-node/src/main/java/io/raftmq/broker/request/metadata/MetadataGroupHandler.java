@@ -1,12 +1,12 @@
 package io.raftmq.broker.request.metadata;
 
-import java.util.function.UnaryOperator;
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The apis that the metadata group answers: here if this node leads it, else through the one that does. */
 final class MetadataGroupHandler<Q extends Message> implements ApiHandler<Q> {

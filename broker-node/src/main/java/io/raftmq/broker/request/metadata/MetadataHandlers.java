@@ -23,7 +23,12 @@ public final class MetadataHandlers {
         table.put(
                 ApiKey.ALTER_USER,
                 new AlterUserHandler(new MetadataGroupHandler<>(ApiKey.ALTER_USER, forwarder), access));
-        table.put(ApiKey.DESCRIBE_GROUP, new DescribeGroupHandler(new MetadataGroupHandler<>(ApiKey.DESCRIBE_GROUP, forwarder), node.meta()::image, node.counters().refusals()));
+        table.put(
+                ApiKey.DESCRIBE_GROUP,
+                new DescribeGroupHandler(
+                        new MetadataGroupHandler<>(ApiKey.DESCRIBE_GROUP, forwarder),
+                        node.meta()::image,
+                        node.counters().refusals()));
         CreateTopicHandler createTopic =
                 new CreateTopicHandler(forwarder, node.images(), node.config().topicDefaults());
         table.put(ApiKey.CREATE_TOPIC, createTopic);

@@ -1,8 +1,7 @@
 package io.raftmq.broker.request.metadata;
 
-import io.raftmq.broker.access.Principal;
-import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
@@ -12,6 +11,7 @@ import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -68,7 +68,8 @@ final class SubscribeHandler implements ApiHandler<SubscribeRequest> {
         Principal user = call.caller().session().principal();
         if (user != null && SystemTopic.DLQ.matches(topic)) {
             String owner = SystemTopic.DLQ.group(topic);
-            image.get().group(owner)
+            image.get()
+                    .group(owner)
                     .map(group -> Access.unreadable(group.formerTopics(), user, image.get()))
                     .filter(denied -> !denied.isEmpty())
                     .ifPresent(denied -> refusals.report(Refusal.ofFormerTopics(reader, owner, user.name(), denied)));

@@ -1,26 +1,25 @@
 package io.raftmq.broker.request.produce;
 
-import io.raftmq.broker.request.common.InvalidRequestException;
-import io.raftmq.client.wire.RecordBatchBuilder;
-import io.raftmq.broker.access.Access;
-import java.nio.ByteBuffer;
-import io.netty.buffer.ByteBufUtil;
-import io.raftmq.client.wire.SystemTopic;
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
-import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.broker.partition.model.CheckedBatch;
-import io.raftmq.meta.model.MetadataImage;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.raftmq.client.wire.BatchHeader;
 import io.netty.buffer.ByteBuf;
-import io.raftmq.client.wire.MalformedException;
-import io.raftmq.client.wire.RecordBatch;
-import java.util.List;
-import io.raftmq.client.wire.MessageRecord;
-
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.request.common.InvalidRequestException;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MalformedException;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatch;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.model.MetadataImage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Adds the {@link DeniedOrigins} to a batch that a user sends to a group's retry or dead-letter topic. */
 final class CopyBatches {
@@ -32,13 +31,17 @@ final class CopyBatches {
      * @throws InvalidRequestException if it is malformed, or grows too large
      */
     static CheckedBatch marked(CheckedBatch batch, @Nullable Principal sender, long topicUid, MetadataImage image) {
-        String group = image.topic(topicUid).map(topic -> SystemTopic.groupOf(topic.name())).orElse(null);
+        String group = image.topic(topicUid)
+                .map(topic -> SystemTopic.groupOf(topic.name()))
+                .orElse(null);
         if (sender == null || sender.isNode() || group == null) {
             return batch;
         }
-        UnaryOperator<MessageRecord> marker = DeniedOrigins.marker(Access.reads(sender, image), image.groups().get(group));
+        UnaryOperator<MessageRecord> marker =
+                DeniedOrigins.marker(Access.reads(sender, image), image.groups().get(group));
         try {
-            List<MessageRecord> sent = RecordBatch.read(batch.bytes().duplicate()).messages();
+            List<MessageRecord> sent =
+                    RecordBatch.read(batch.bytes().duplicate()).messages();
             return sent.stream().allMatch(copy -> marker.apply(copy).equals(copy))
                     ? batch
                     : CheckedBatch.check(rebuilt(batch.header(), sent, marker), CheckedBatch.MAX_BYTES);
@@ -47,13 +50,16 @@ final class CopyBatches {
         }
     }
 
-    private static ByteBuffer rebuilt(BatchHeader header, List<MessageRecord> sent, UnaryOperator<MessageRecord> marker) {
+    private static ByteBuffer rebuilt(
+            BatchHeader header, List<MessageRecord> sent, UnaryOperator<MessageRecord> marker) {
         RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT, header.totalBytes());
         try {
             for (MessageRecord copy : sent) {
                 builder.append(marker.apply(copy));
                 if (builder.bytes() > CheckedBatch.MAX_BYTES) {
-                    throw new InvalidRequestException(ErrorCode.MESSAGE_TOO_LARGE, "the batch is too large for a retry or dead-letter topic: send fewer messages at once");
+                    throw new InvalidRequestException(
+                            ErrorCode.MESSAGE_TOO_LARGE,
+                            "the batch is too large for a retry or dead-letter topic: send fewer messages at once");
                 }
             }
         } catch (RuntimeException e) {

@@ -66,7 +66,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         CheckedBatch batch;
         try {
             CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(request.getTopicUid()));
-            batch = retry ? CopyBatches.marked(sent, call.caller().session().principal(), request.getTopicUid(), partitions.image()) : sent;
+            batch = retry
+                    ? CopyBatches.marked(
+                            sent, call.caller().session().principal(), request.getTopicUid(), partitions.image())
+                    : sent;
         } catch (BatchRefusedException e) {
             call.fail(e.code(), String.valueOf(e.getMessage()));
             return;

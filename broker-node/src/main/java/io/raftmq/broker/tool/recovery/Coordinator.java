@@ -156,14 +156,23 @@ public final class Coordinator {
      */
     private boolean completeBetterLogs(boolean confirmed) {
         Set<Integer> changed = new HashSet<>();
-        for (Copies copies : Copies.of(statuses.keySet().stream().map(this::surveyOf).toList()).values()) {
-            copies.source().ifPresent(source -> copies.better(source)
-                    .filter(node -> surveyOf(node).getClusterId().equals(surveyOf(source).getClusterId()))
-                    .filter(node -> confirmed || copies.lacksOnlyIntactEnd(node, source))
-                    .ifPresent(node -> {
-                        repaired += GapRepair.copyTail(survivor(source), copies.on(source), survivor(node), copies.lastCommon(node, source));
-                        changed.add(node);
-                    }));
+        for (Copies copies : Copies.of(
+                        statuses.keySet().stream().map(this::surveyOf).toList())
+                .values()) {
+            copies.source()
+                    .ifPresent(source -> copies.better(source)
+                            .filter(node -> surveyOf(node)
+                                    .getClusterId()
+                                    .equals(surveyOf(source).getClusterId()))
+                            .filter(node -> confirmed || copies.lacksOnlyIntactEnd(node, source))
+                            .ifPresent(node -> {
+                                repaired += GapRepair.copyTail(
+                                        survivor(source),
+                                        copies.on(source),
+                                        survivor(node),
+                                        copies.lastCommon(node, source));
+                                changed.add(node);
+                            }));
         }
         changed.forEach(node -> statuses.put(node, survivor(node).status()));
         return !changed.isEmpty();
@@ -178,7 +187,9 @@ public final class Coordinator {
     }
 
     private static long emptyPartitions(RecoveryPlan plan) {
-        return plan.getGroupsList().stream().filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY).count();
+        return plan.getGroupsList().stream()
+                .filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY)
+                .count();
     }
 
     private Survivor survivor(int node) {

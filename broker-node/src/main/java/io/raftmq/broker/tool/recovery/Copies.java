@@ -70,7 +70,9 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
         return nodes(copy -> isUsable(copy)
                         && copy.getMember()
                         && copy.getRevivable() == log.getRevivable()
-                        && log.getGapsList().stream().anyMatch(gap -> gap.getFirstIndex() > log.getAppliedIndex() && gap.getFirstIndex() <= copy.getAppliedIndex()))
+                        && log.getGapsList().stream()
+                                .anyMatch(gap -> gap.getFirstIndex() > log.getAppliedIndex()
+                                        && gap.getFirstIndex() <= copy.getAppliedIndex()))
                 .stream()
                 .max(Comparator.comparingLong(node -> on(node).getAppliedIndex()));
     }
@@ -80,7 +82,8 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
         RecoveryCopy copy = on(node);
         RecoveryCopy log = on(source);
         long index = Math.min(copy.getLastIndex(), log.getLastIndex());
-        while (index > copy.getAppliedIndex() && (termAt(copy, index) != termAt(log, index) || isLost(copy, index) || isLost(log, index))) {
+        while (index > copy.getAppliedIndex()
+                && (termAt(copy, index) != termAt(log, index) || isLost(copy, index) || isLost(log, index))) {
             index--;
         }
         return index;
@@ -88,7 +91,8 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
 
     boolean lacksOnlyIntactEnd(int node, int source) {
         long end = on(node).getLastIndex();
-        return lastCommon(node, source) == end && on(source).getGapsList().stream().allMatch(gap -> gap.getLastIndex() <= end);
+        return lastCommon(node, source) == end
+                && on(source).getGapsList().stream().allMatch(gap -> gap.getLastIndex() <= end);
     }
 
     static boolean isLost(RecoveryCopy copy, long index) {

@@ -101,7 +101,9 @@ final class ForgottenGroups {
                         first.getVersion(),
                         0,
                         filters,
-                        new TreeMap<>(), ConsumerGroup.RECOVERED, false)
+                        new TreeMap<>(),
+                        ConsumerGroup.RECOVERED,
+                        false)
                 .seeing(topic -> TopicSeen.of(null));
         return found.stream().anyMatch(RecoveryConsumer::getClassic) ? group.asClassic(GroupMode.QUEUE_BOUND) : group;
     }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.tool.recovery;
 
-import java.util.Collections;
-import io.raftmq.store.Tombstone;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.RecoveryCopy;
 import io.raftmq.client.wire.proto.RecoveryEntries;
@@ -9,10 +7,12 @@ import io.raftmq.client.wire.proto.RecoveryEntry;
 import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoverySurvey;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.raft.LogGap;
 import io.raftmq.store.raft.LogGaps;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Repairs the survivors' logs from each other, as running nodes would, so that a plan gives up only what none of them has. */
@@ -48,8 +48,13 @@ final class GapRepair {
             long term = Copies.termAt(log, first);
             long last = endOfRun(log, first);
             if (Copies.isLost(log, first)) {
-                RecoveryEntry tombstone = RecoveryEntry.newBuilder().setPayload(ByteString.copyFrom(Tombstone.payload())).build();
-                target.fill(entriesFrom(id, first).setTerm(term).addAllEntries(Collections.nCopies((int) (last - first + 1), tombstone)).build());
+                RecoveryEntry tombstone = RecoveryEntry.newBuilder()
+                        .setPayload(ByteString.copyFrom(Tombstone.payload()))
+                        .build();
+                target.fill(entriesFrom(id, first)
+                        .setTerm(term)
+                        .addAllEntries(Collections.nCopies((int) (last - first + 1), tombstone))
+                        .build());
             } else {
                 copied += copy(donor, target, describe(id, new LogGap(first, last, term, term, last)));
             }
@@ -70,7 +75,10 @@ final class GapRepair {
     }
 
     private static RecoveryEntries.Builder entriesFrom(GroupId id, long first) {
-        return RecoveryEntries.newBuilder().setTopicUid(id.topicUid()).setPartition(id.partition()).setFirstIndex(first);
+        return RecoveryEntries.newBuilder()
+                .setTopicUid(id.topicUid())
+                .setPartition(id.partition())
+                .setFirstIndex(first);
     }
 
     private static long copy(Survivor donor, Survivor target, RecoveryGap gap) {

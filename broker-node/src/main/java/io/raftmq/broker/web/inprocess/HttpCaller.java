@@ -1,15 +1,15 @@
 package io.raftmq.broker.web.inprocess;
 
 import com.google.protobuf.Message;
-import io.raftmq.broker.access.Principal;
-import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.lease.LeaseClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** An HTTP user as the lease consumer sees it. */
 record HttpCaller(InProcessClients shared, InProcessClients.Identity identity, EventLoop loop, BooleanSupplier open)

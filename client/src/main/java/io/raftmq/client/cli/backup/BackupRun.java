@@ -1,6 +1,5 @@
 package io.raftmq.client.cli.backup;
 
-import java.util.ArrayList;
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.DirectoryStore;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,8 @@
 package io.raftmq.broker.gateway.common.lease;
 
 import com.google.protobuf.Message;
-import io.raftmq.broker.access.Principal;
-import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
@@ -14,13 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The client for which a {@link LeaseConsumer} acts. Its futures complete on its event loop. */
 public interface LeaseClient {
     String id();
 
     /** Null if it has not logged in. */
-    @Nullable Principal user();
+    @Nullable
+    Principal user();
 
     /** From any thread. */
     boolean isOpen();

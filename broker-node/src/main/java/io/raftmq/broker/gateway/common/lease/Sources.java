@@ -1,8 +1,7 @@
 package io.raftmq.broker.gateway.common.lease;
 
-import io.raftmq.broker.access.Principal;
-import org.jspecify.annotations.Nullable;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -10,6 +9,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What the topic name in a subscription stands for. */
 public final class Sources {
@@ -47,7 +47,9 @@ public final class Sources {
         List<String> denied = image.group(deadLettersOf(image, name))
                 .map(owner -> Access.unreadable(owner.formerTopics(), user, image))
                 .orElse(List.of());
-        return behind(image, name).stream().filter(topic -> !denied.contains(topic.name())).toList();
+        return behind(image, name).stream()
+                .filter(topic -> !denied.contains(topic.name()))
+                .toList();
     }
 
     /** Whether a group subscribes to dead letters, so that it may hold two messages with one position in a partition. */
