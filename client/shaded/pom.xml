@@ -123,6 +123,7 @@
               <excludes>
                 <exclude>io/raftmq/client/cli/**</exclude>
                 <exclude>io/raftmq/client/objectstore/**</exclude>
+                <exclude>io/raftmq/client/ops/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -154,6 +155,7 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>io/raftmq/client/cli/**</exclude>
                     <exclude>io/raftmq/client/objectstore/**</exclude>
+                    <exclude>io/raftmq/client/ops/**</exclude>
                     <exclude>**/*.proto</exclude>
                     <!-- Only nodes exchange these messages. -->
                     <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?Recover.*]</exclude>

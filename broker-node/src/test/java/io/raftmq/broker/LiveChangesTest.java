@@ -12,6 +12,10 @@ import io.raftmq.client.cli.RaftMqCli;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,6 +78,22 @@ class LiveChangesTest {
         int code = RaftMqCli.run(out, out, ("-b " + address(node) + " " + words).split(" "));
         assertThat(code).as(words + "\n" + out.toString(UTF_8)).isEqualTo(exit);
         return out.toString(UTF_8);
+    }
+
+    private static String alterInConsole(String fields) throws Exception {
+        URI action = URI.create("http://127.0.0.1:" + cluster.node(1).httpPort() + "/actions/topic-alter");
+        HttpRequest request = HttpRequest.newBuilder(action)
+                .header("Sec-Fetch-Site", "same-origin")
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString("topic=orders&" + fields))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static int replicationFactor() {
+        return admin.describeTopic("orders").orElseThrow().settings().replicationFactor();
     }
 
     private static List<String> commandsOf(String page) throws IOException {
@@ -186,7 +206,11 @@ class LiveChangesTest {
             }
         }
         assertThat(cli(1, 1, "topic alter orders --replicas 5")).contains("too few nodes");
-        admin.setReplicationFactor("orders", 1);
+        assertThat(alterInConsole("replicas=5")).contains("too few nodes").doesNotContain("field-confirm");
+        assertThat(alterInConsole("replicas=1")).contains("Replicas that this erases", "field-confirm");
+        assertThat(replicationFactor()).isGreaterThan(1);
+        assertThat(alterInConsole("replicas=1&confirm=orders")).contains("data-done", "--replicas 1");
+        Nodes.await("the new factor", () -> replicationFactor() == 1);
         Nodes.await("one replica", () -> admin.moveProgress().done());
         cluster.produce(uid, sent++);
         assertThat(cluster.fetchAll(uid)).isEqualTo(TestCluster.bodies(sent));

@@ -87,6 +87,14 @@ final class ArchitectureTest {
                     resideInAPackage("io.raftmq.client.*..").and(not(resideInAPackage("io.raftmq.client.wire.."))));
 
     @ArchTest
+    static final ArchRule THE_WEB_DOES_NOT_USE_THE_COMMAND_LINE = forbid("broker.web..", "client.cli..");
+
+    /** The shaded client jar leaves them out. */
+    @ArchTest
+    static final ArchRule ONLY_FRONT_ENDS_USE_ADMIN_OPERATIONS =
+            only(ours("client.ops..", "client.cli..", "broker.web..", "broker.tool.."), "io.raftmq.client.ops..");
+
+    @ArchTest
     static final ArchRule BROKER_LAYERS = layers(
             "broker.",
             "web..",

@@ -3,9 +3,10 @@ package io.raftmq.client.cli;
 import io.raftmq.client.Audit;
 import io.raftmq.client.ProducerAudit;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.LossAudit;
+import io.raftmq.client.ops.json.LedgerJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -59,12 +60,9 @@ final class AuditCommand implements Callable<Integer> {
         }
     }
 
-    static Shown shown(List<ProducerAudit> found, boolean all) {
-        long queued = found.stream().mapToLong(ProducerAudit::queued).sum();
-        long lost = found.stream().mapToLong(ProducerAudit::lost).sum();
-        long repeats = found.stream().mapToLong(ProducerAudit::repeats).sum();
-        List<ProducerAudit> listed =
-                found.stream().filter(each -> all || !each.isClean()).toList();
+    private static Shown shown(List<ProducerAudit> found, boolean all) {
+        LossAudit audit = LossAudit.of(found, all);
+        List<ProducerAudit> listed = audit.listed();
         Table table = new Table("PARTITION", "PRODUCER", "MESSAGES", "LOST", "TWICE", "NOT QUEUED", "GAPS");
         listed.forEach(each -> table.row(
                 each.partition().partition(),
@@ -74,30 +72,9 @@ final class AuditCommand implements Callable<Integer> {
                 each.repeats(),
                 each.unqueued(),
                 gaps(each)));
-        String summary = "producers=" + found.size() + " messages=" + queued + " lost=" + lost + " twice=" + repeats;
-        return Shown.of(
-                listed.isEmpty() ? summary : table + "\n" + summary,
-                Json.map(
-                        "producers", found.size(),
-                        "messages", queued,
-                        "lost", lost,
-                        "twice", repeats,
-                        "listed", listed.stream().map(AuditCommand::json).toList()));
-    }
-
-    private static Object json(ProducerAudit each) {
-        return Json.map(
-                "partition", each.partition().partition(),
-                "producerId", each.producerId(),
-                "epoch", each.epoch(),
-                "messages", each.queued(),
-                "lost", each.lost(),
-                "twice", each.repeats(),
-                "notQueued", each.unqueued(),
-                "gaps",
-                        each.gaps().stream()
-                                .map(gap -> List.of(gap.from(), gap.to()))
-                                .toList());
+        String summary = "producers=" + audit.producers() + " messages=" + audit.messages() + " lost=" + audit.lost()
+                + " twice=" + audit.twice();
+        return Shown.of(listed.isEmpty() ? summary : table + "\n" + summary, LedgerJson.LOSS_AUDIT.json(audit));
     }
 
     private static String gaps(ProducerAudit each) {

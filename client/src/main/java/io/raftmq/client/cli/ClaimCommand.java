@@ -4,11 +4,12 @@ import io.raftmq.client.ClaimKey;
 import io.raftmq.client.ClaimResult;
 import io.raftmq.client.ClaimStatus;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.wire.Printable;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,26 +53,17 @@ final class ClaimCommand {
             @Option(names = "--group", paramLabel = "GROUP", required = true, description = "Consumer group")
                     String group) {
         try (RaftMqClient client = root.connect()) {
-            ClaimResult found = client.claims().look(new ClaimKey(topic, group, key));
-            if (found.status() != ClaimStatus.FREE) {
-                client.claims().release(found.key(), found.token());
-            }
-            root.print(Shown.of(
-                    "key " + Printable.line(key) + " is free", Json.map("released", key, "token", found.token())));
+            ClaimResult found = GroupOps.releaseClaim(client.claims(), new ClaimKey(topic, group, key));
+            root.print(Shown.of("key " + Printable.line(key) + " is free", GroupJson.RELEASED.json(found)));
         }
         return ExitCodes.OK;
     }
 
-    static Shown shown(ClaimResult found) {
-        String status = found.status().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    private static Shown shown(ClaimResult found) {
+        String status = Syntax.words(found.status());
         String text = found.status() == ClaimStatus.FREE
                 ? status
                 : status + ", token " + found.token() + ", for " + Units.text(found.left()) + " more";
-        return Shown.of(
-                text,
-                Json.map(
-                        "status", status,
-                        "token", found.token(),
-                        "leftMs", found.left().toMillis()));
+        return Shown.of(text, GroupJson.CLAIM.json(found));
     }
 }

@@ -1,13 +1,11 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.ClientConnection;
-import io.raftmq.client.ClusterDescription;
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.ClusterJson;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,37 +31,16 @@ final class ClientCommand {
             })
     int list(@Option(names = "--node", paramLabel = "NODE", description = "Only this node") @Nullable Integer only) {
         List<ClientConnection> found = new ArrayList<>();
-        int exit = ExitCodes.OK;
         try (RaftMqClient client = root.connect()) {
-            List<Integer> nodes =
-                    only != null ? List.of(only) : live(client.admin().describeCluster());
-            for (int node : nodes) {
-                try {
-                    found.addAll(client.admin().listClients(node));
-                } catch (RaftMqException e) {
-                    if (nodes.size() == 1 || e.code() == FailureCode.FORBIDDEN) {
-                        throw e;
-                    }
-                    root.warn("the clients of node " + node + " are missing: " + e.getMessage());
-                    exit = ExitCodes.of(e);
-                }
-            }
+            Admin admin = client.admin();
+            int exit = LiveNodes.ask(root, admin, only, "clients", node -> found.addAll(admin.listClients(node)));
+            root.print(shown(found));
+            return exit;
         }
-        root.print(shown(found));
-        return exit;
     }
 
-    /** Without a metadata leader it is not known which nodes are alive. */
-    static List<Integer> live(ClusterDescription cluster) {
-        return cluster.nodes().stream()
-                .filter(node -> node.alive() || cluster.metaLeader() < 0)
-                .map(ClusterDescription.Node::id)
-                .toList();
-    }
-
-    static Shown shown(List<ClientConnection> clients) {
+    private static Shown shown(List<ClientConnection> clients) {
         Table table = new Table("NODE", "PROTOCOL", "ADDRESS", "CLIENT ID", "USER", "SOFTWARE", "GROUPS");
-        List<Object> rows = new ArrayList<>();
         for (ClientConnection client : clients) {
             table.row(
                     client.nodeId(),
@@ -73,16 +50,8 @@ final class ClientCommand {
                     orDash(client.user()),
                     orDash(client.software()),
                     orDash(String.join(",", client.groups())));
-            rows.add(Json.map(
-                    "node", client.nodeId(),
-                    "protocol", client.protocol(),
-                    "address", client.address(),
-                    "clientId", client.clientId(),
-                    "user", client.user(),
-                    "software", client.software(),
-                    "groups", client.groups()));
         }
-        return Shown.of(table.toString(), rows);
+        return Shown.of(table.toString(), ClusterJson.CLIENT.jsonArray(clients));
     }
 
     private static String orDash(String text) {

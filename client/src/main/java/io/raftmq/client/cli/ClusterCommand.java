@@ -2,7 +2,6 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClusterSettings;
-import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicDescription;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,19 +26,12 @@ final class ClusterCommand {
 
     @Command(description = "Shows the nodes, their state and version, and the metadata leader.")
     int describe() {
-        try (RaftMqClient client = root.connect()) {
-            Admin admin = client.admin();
-            root.print(Descriptions.cluster(admin.describeCluster(), admin.nodeVersions(), topics(admin)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> Descriptions.cluster(admin.describeCluster(), admin.nodeVersions(), topics(admin)));
     }
 
     @Command(description = "Lists every partition with its leader and replicas; with --json, as an array.")
     int partitions() {
-        try (RaftMqClient client = root.connect()) {
-            root.print(Descriptions.partitions(topics(client.admin())));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> Descriptions.partitions(topics(admin)));
     }
 
     @Command(description = "Changes cluster-wide settings and prints all of them.")
@@ -65,12 +57,8 @@ final class ClusterCommand {
                                     "Raise the feature level; every node must support it, and it cannot be lowered")
                     @Nullable
                     Integer featureLevel) {
-        try (RaftMqClient client = root.connect()) {
-            ClusterSettings change = new ClusterSettings(featureLevel, autoCreateTopics, defaultPartitions);
-            ClusterSettings now = client.admin().alterCluster(change);
-            root.print(Descriptions.settings(now));
-        }
-        return ExitCodes.OK;
+        ClusterSettings change = new ClusterSettings(featureLevel, autoCreateTopics, defaultPartitions);
+        return root.show(admin -> Descriptions.settings(admin.alterCluster(change)));
     }
 
     @Command(
@@ -92,10 +80,7 @@ final class ClusterCommand {
                             defaultValue = "50",
                             description = "Number of changes (default: 50)")
                     int limit) {
-        try (RaftMqClient client = root.connect()) {
-            root.print(AuditLogText.of(client.admin().auditLog(limit, null)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> AuditLogText.of(admin.auditLog(limit, null)));
     }
 
     /** Topics deleted between the two questions are left out. */

@@ -1,22 +1,20 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.FailureCode;
+import io.raftmq.client.Admin;
 import io.raftmq.client.NodeSettings;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SettingsChange;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.json.NodeJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,22 +56,10 @@ final class ConfigCommand {
                     List<String> keys,
             @Option(names = "--node", paramLabel = "NODE", description = "Only this node") @Nullable Integer only) {
         List<NodeSettings> found = new ArrayList<>();
-        int exit = ExitCodes.OK;
+        int exit;
         try (RaftMqClient client = root.connect()) {
-            List<Integer> nodes = only != null
-                    ? List.of(only)
-                    : ClientCommand.live(client.admin().describeCluster());
-            for (int node : nodes) {
-                try {
-                    found.add(client.admin().nodeSettings(node));
-                } catch (RaftMqException e) {
-                    if (nodes.size() == 1 || e.code() == FailureCode.FORBIDDEN) {
-                        throw e;
-                    }
-                    root.warn("the settings of node " + node + " are missing: " + e.getMessage());
-                    exit = ExitCodes.of(e);
-                }
-            }
+            Admin admin = client.admin();
+            exit = LiveNodes.ask(root, admin, only, "settings", node -> found.add(admin.nodeSettings(node)));
         }
         List<String> wanted = keys == null ? List.of() : keys;
         for (String key : wanted) {
@@ -117,43 +103,14 @@ final class ConfigCommand {
     }
 
     private int alter(SettingsChange change, String done) {
-        try (RaftMqClient client = root.connect()) {
-            List<Integer> unconfirmed = client.admin().alterSettings(change);
+        return root.show(admin -> {
+            List<Integer> unconfirmed = admin.alterSettings(change);
             unconfirmed.forEach(node ->
                     root.warn("node " + node + " did not respond; it checks and applies the change when it is back"));
-            root.print(Shown.of(
+            return Shown.of(
                     done + (change.nodeId() == null ? " for the cluster" : " for node " + change.nodeId()),
-                    json(change, unconfirmed)));
-        }
-        return ExitCodes.OK;
-    }
-
-    static Object json(int node, NodeSettings.Entry entry) {
-        return Json.map(
-                "node",
-                node,
-                "key",
-                entry.key(),
-                "value",
-                entry.value(),
-                "origin",
-                entry.origin(),
-                "source",
-                entry.source(),
-                "live",
-                entry.live());
-    }
-
-    static Object json(SettingsChange change, List<Integer> unconfirmed) {
-        return Json.map(
-                "node",
-                change.nodeId(),
-                "set",
-                new TreeMap<>(change.set()),
-                "unset",
-                new TreeSet<>(change.unset()),
-                "unconfirmedNodes",
-                unconfirmed);
+                    NodeJson.OVERRIDDEN.json(new NodeJson.Overridden(change, unconfirmed)));
+        });
     }
 
     private static boolean matches(NodeSettings.Entry entry, String key) {
@@ -170,18 +127,14 @@ final class ConfigCommand {
                     rows.computeIfAbsent(entry.key(), key -> new LinkedHashMap<>())
                             .computeIfAbsent(entry, same -> new StringJoiner(","))
                             .add(Integer.toString(node.nodeId()));
-                    json.add(json(node.nodeId(), entry));
+                    json.add(NodeJson.SETTING.json(new NodeJson.Setting(node.nodeId(), entry)));
                 }
             }
         }
         Table table = new Table("KEY", "NODES", "LIVE", "ORIGIN", "VALUE");
         rows.values()
                 .forEach(variants -> variants.forEach((entry, ids) -> table.row(
-                        entry.key(),
-                        ids,
-                        entry.live() ? "yes" : "no",
-                        entry.origin().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        entry.value())));
+                        entry.key(), ids, entry.live() ? "yes" : "no", Syntax.words(entry.origin()), entry.value())));
         return Shown.of(table.toString(), json);
     }
 }

@@ -13,7 +13,7 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.ConsumeOutput.Format;
-import io.raftmq.client.cli.support.Leaders;
+import io.raftmq.client.ops.TopicOps;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -255,10 +255,9 @@ final class ConsumeCommand implements Callable<Integer> {
     }
 
     private List<TopicPartition> chosen(RaftMqClient client, String topic) {
-        List<TopicPartition> all =
-                client.admin().describeTopic(topic).orElseThrow(() -> Leaders.unknownTopic(topic)).partitions().stream()
-                        .map(partition -> new TopicPartition(topic, partition.partition()))
-                        .toList();
+        List<TopicPartition> all = TopicOps.existing(client.admin(), topic).partitions().stream()
+                .map(partition -> new TopicPartition(topic, partition.partition()))
+                .toList();
         return partitions.isEmpty()
                 ? all
                 : partitions.stream()

@@ -3,14 +3,12 @@ package io.raftmq.client.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftmq.client.MessageView;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.wire.Printable;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Prints consumed messages. Buffered. */
 final class ConsumeOutput {
@@ -32,7 +30,10 @@ final class ConsumeOutput {
         if (format == Format.META) {
             out.write((Printable.line(metadata(message)) + "\n").getBytes(UTF_8));
         }
-        out.write(format == Format.JSON ? Json.text(json(message)).getBytes(UTF_8) : message.body());
+        out.write(
+                format == Format.JSON
+                        ? Json.text(MessageJson.MESSAGE.json(message)).getBytes(UTF_8)
+                        : message.body());
         out.write('\n');
     }
 
@@ -50,17 +51,5 @@ final class ConsumeOutput {
                 + (message.attempt() > 1 ? " attempt=" + message.attempt() : "")
                 + (message.properties().isEmpty() ? "" : " properties=" + message.properties())
                 + " bytes=" + message.body().length;
-    }
-
-    /** The object of {@code message get}, plus the attempt and the body as text if it is valid UTF-8. */
-    static Map<Object, Object> json(MessageView message) {
-        Map<Object, Object> fields =
-                new LinkedHashMap<>((Map<?, ?>) MessageCommand.shown(message).json());
-        fields.put("attempt", message.attempt());
-        String text = message.bodyAsString();
-        if (Arrays.equals(text.getBytes(UTF_8), message.body())) {
-            fields.put("body", text);
-        }
-        return fields;
     }
 }

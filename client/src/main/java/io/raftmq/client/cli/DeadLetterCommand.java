@@ -6,13 +6,14 @@ import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -49,11 +50,10 @@ final class DeadLetterCommand {
                             defaultValue = "100",
                             description = "Maximum number to list; default 100")
                     int max) {
-        try (RaftMqClient client = root.connect()) {
-            DeadLetterPage page = client.admin().deadLetters(group, filter(which), null, max);
+        return root.show(admin -> {
+            DeadLetterPage page = admin.deadLetters(group, filter(which), null, max);
             Table table =
                     new Table("ID", "TOPIC", "REASON", "ATTEMPTS", "FIRST FAILURE", "LAST FAILURE", "KEYS", "NOTE");
-            List<Object> rows = new ArrayList<>();
             for (DeadLetter letter : page.letters()) {
                 MessageView message = letter.message();
                 table.row(
@@ -65,12 +65,10 @@ final class DeadLetterCommand {
                         letter.lastFailure(),
                         message == null ? "-" : message.keys(),
                         letter.note());
-                rows.add(json(letter));
             }
             String more = page.next() == null ? "" : "\n... and more; see --max";
-            root.print(Shown.of(table + more, rows));
-        }
-        return ExitCodes.OK;
+            return Shown.of(table + more, MessageJson.DEAD_LETTER.jsonArray(page.letters()));
+        });
     }
 
     @Command(description = "Shows a dead letter and its message. Exits with status 1 if it is not found.")
@@ -83,16 +81,14 @@ final class DeadLetterCommand {
                             description = "Only this topic; default: all topics the group subscribes to")
                     @Nullable
                     String topic) {
-        DeadLetterFilter filter = DeadLetterFilter.all().withMessageId(MessageId.parse(id));
+        MessageId messageId = MessageId.parse(id);
         try (RaftMqClient client = root.connect()) {
-            List<DeadLetter> found = client.admin()
-                    .deadLetters(group, topic == null ? filter : filter.withTopic(topic), null, 1)
-                    .letters();
+            Optional<DeadLetter> found = MessageOps.deadLetter(client.admin(), group, topic, messageId);
             if (found.isEmpty()) {
                 root.print(Shown.of("group " + group + " has no dead letter for message " + id, List.of()));
                 return ExitCodes.FAILED;
             }
-            DeadLetter letter = found.get(0);
+            DeadLetter letter = found.get();
             MessageView message = letter.message();
             String text = new Table("id", letter.messageId().toString())
                     .row("topic", letter.topic())
@@ -105,7 +101,9 @@ final class DeadLetterCommand {
                     .row("keys", message == null ? "-" : message.keys())
                     .row("properties", message == null ? "-" : message.properties())
                     .toString();
-            root.print(Shown.of(message == null ? text : text + "\n\n" + message.bodyAsString(), json(letter)));
+            root.print(Shown.of(
+                    message == null ? text : text + "\n\n" + message.bodyAsString(),
+                    MessageJson.DEAD_LETTER.json(letter)));
         }
         return ExitCodes.OK;
     }
@@ -117,11 +115,10 @@ final class DeadLetterCommand {
             @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
                     boolean all) {
         DeadLetterFilter selected = selection(which, all);
-        try (RaftMqClient client = root.connect()) {
-            long resent = client.admin().resendDeadLetters(group, selected);
-            root.print(Shown.of("resent " + resent, Json.map("resent", resent)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            long resent = admin.resendDeadLetters(group, selected);
+            return Shown.of("resent " + resent, ResultJson.RESENT.json(resent));
+        });
     }
 
     @Command(description = "Deletes dead letters.")
@@ -137,16 +134,15 @@ final class DeadLetterCommand {
                 root,
                 "Delete " + (selected.equals(DeadLetterFilter.all()) ? "all" : "the selected")
                         + " dead letters of group " + group + "?");
-        try (RaftMqClient client = root.connect()) {
-            long deleted = client.admin().deleteDeadLetters(group, selected);
-            root.print(Shown.of("deleted " + deleted, Json.map("deleted", deleted)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            long deleted = admin.deleteDeadLetters(group, selected);
+            return Shown.of("deleted " + deleted, ResultJson.DELETED_COUNT.json(deleted));
+        });
     }
 
     private DeadLetterFilter selection(@Nullable Which which, boolean all) {
         DeadLetterFilter selected = filter(which);
-        if (!all && selected.equals(DeadLetterFilter.all())) {
+        if (!MessageOps.isExplicit(selected, all)) {
             throw new IllegalArgumentException(
                     "select dead letters with a filter option such as --id or --key, or use --all");
         }
@@ -163,31 +159,6 @@ final class DeadLetterCommand {
                         which.tag,
                         which.from == null ? null : Positions.time(root, which.from),
                         which.until == null ? null : Positions.time(root, which.until));
-    }
-
-    static Map<String, ?> json(DeadLetter letter) {
-        MessageView message = letter.message();
-        return Json.map(
-                "id",
-                letter.messageId(),
-                "topic",
-                letter.topic(),
-                "number",
-                letter.number(),
-                "reason",
-                letter.reason(),
-                "attempts",
-                letter.attempts(),
-                "firstFailure",
-                letter.firstFailure(),
-                "lastFailure",
-                letter.lastFailure(),
-                "note",
-                letter.note(),
-                "tag",
-                message == null ? null : message.tag(),
-                "keys",
-                message == null ? List.of() : message.keys());
     }
 
     /** Which dead letters are meant. */

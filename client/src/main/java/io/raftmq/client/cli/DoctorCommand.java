@@ -3,8 +3,8 @@ package io.raftmq.client.cli;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.json.ClusterJson;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +12,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,7 +47,8 @@ final class DoctorCommand implements Callable<Integer> {
         try (RaftMqClient client = root.connect()) {
             diagnosis = bundle == null ? client.admin().diagnose() : writeBundle(client.admin(), bundle);
         }
-        root.print(Shown.of(diagnosis + (bundle == null ? "" : "\nWrote " + bundle), json(diagnosis)));
+        root.print(Shown.of(
+                diagnosis + (bundle == null ? "" : "\nWrote " + bundle), ClusterJson.DIAGNOSIS.json(diagnosis)));
         return diagnosis.has(Diagnosis.Severity.CRITICAL)
                 ? CRITICAL
                 : diagnosis.has(Diagnosis.Severity.WARNING) ? WARNINGS : ExitCodes.OK;
@@ -71,22 +71,5 @@ final class DoctorCommand implements Callable<Integer> {
             Files.deleteIfExists(file);
             throw e;
         }
-    }
-
-    static Map<String, @Nullable Object> json(Diagnosis diagnosis) {
-        return Json.map(
-                "clusterId", diagnosis.clusterId(),
-                "nodes", diagnosis.nodes(),
-                "respondingNodes", diagnosis.respondingNodes(),
-                "partitions", diagnosis.partitions(),
-                "findings",
-                        diagnosis.findings().stream()
-                                .map(finding -> Json.map(
-                                        "severity", finding.severity(),
-                                        "check", finding.check(),
-                                        "node", finding.node() < 0 ? null : finding.node(),
-                                        "problem", finding.problem(),
-                                        "advice", finding.advice()))
-                                .toList());
     }
 }

@@ -1,7 +1,7 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqException;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,26 +1,20 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.Admin;
-import io.raftmq.client.FailureCode;
-import io.raftmq.client.GroupDescription;
-import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
-import io.raftmq.client.HiddenRefusal;
+import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.GroupReport;
+import io.raftmq.client.ops.Position;
+import io.raftmq.client.ops.UsageTotals;
+import io.raftmq.client.ops.json.GroupJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -45,7 +39,6 @@ import picocli.CommandLine.Parameters;
         })
 final class GroupCommand {
     private static final String DRY_RUN = "Show the old and new offsets, and change nothing";
-    private static final Duration LEDGER_WAIT = Duration.ofSeconds(5);
 
     private final RootCommand root;
 
@@ -62,9 +55,9 @@ final class GroupCommand {
                     boolean details) {
         try (RaftMqClient client = root.connect()) {
             SortedSet<String> names = new TreeSet<>(client.admin().listGroups());
-            Usage usage = Usage.ifAvailable(root, client.admin(), List.of());
+            UsageTotals usage = Usage.ifAvailable(root, client.admin(), List.of());
             if (usage != null) {
-                names.addAll(usage.groupNames());
+                names.addAll(usage.groups().keySet());
             }
             if (details || (root.terminal().out() && !root.json())) {
                 root.print(Usage.groups(client.admin(), names, usage));
@@ -85,10 +78,11 @@ final class GroupCommand {
                                     "Only this topic; default: the subscribed topics, or all topics if there are none")
                     @Nullable
                     String topic) {
-        try (RaftMqClient client = root.connect()) {
-            root.print(described(client.admin(), name, topic, root::warnOfFilter));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            GroupReport report = GroupReport.read(admin, name, topic);
+            report.group().subscriptions().values().forEach(root::warnOfFilter);
+            return Descriptions.group(report);
+        });
     }
 
     @Command(
@@ -107,7 +101,7 @@ final class GroupCommand {
             @Option(names = "--by-partition", description = "A column per partition instead of per topic")
                     boolean byPartition) {
         try (RaftMqClient client = root.connect()) {
-            GroupLedger ledger = readLedger(client.admin(), group, topic);
+            GroupLedger ledger = GroupOps.ledger(client.admin(), group, topic);
             root.print(new LedgerText(ledger, byPartition));
             if (!ledger.isBalanced()) {
                 root.warn("the ledger's parts do not add up");
@@ -125,16 +119,15 @@ final class GroupCommand {
     int alter(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable GroupSettingsOptions settings) {
-        try (RaftMqClient client = root.connect()) {
+        return root.show(admin -> {
             GroupSettings change = GroupSettingsOptions.change(settings);
-            boolean isNew = client.admin().describeGroup(group).isEmpty();
-            GroupSettings now = client.admin().alterGroup(group, change);
+            boolean isNew = admin.describeGroup(group).isEmpty();
+            GroupSettings now = admin.alterGroup(group, change);
             if (isNew) {
                 root.warn("no consumer has joined a group named " + group + " yet; the settings apply when one does");
             }
-            root.print(Shown.of("group " + group + ": " + Descriptions.text(now), Descriptions.json(now)));
-        }
-        return ExitCodes.OK;
+            return Shown.of("group " + group + ": " + Descriptions.text(now), GroupJson.SETTINGS.json(now));
+        });
     }
 
     @Command(
@@ -163,13 +156,13 @@ final class GroupCommand {
                     String to,
             @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
         try (RaftMqClient client = root.connect()) {
-            ResetRun run = new ResetRun(root, client.admin(), group, topic, dryRun);
-            if (partition == null) {
-                run.all(Positions.startFrom(root, to));
-            } else if (Positions.isOffset(to)) {
-                run.one(partition, Positions.offset(to));
-            } else {
-                run.one(partition, Positions.startFrom(root, to));
+            Position position = Positions.position(root, to, partition);
+            List<GroupOps.Reset> resets = GroupOps.reset(client.admin(), group, topic, position, dryRun);
+            root.print(Positions.moved(resets, dryRun));
+            if (position.start() == null && resets.get(0).move().offset() != position.offset()) {
+                OffsetMove move = resets.get(0).move();
+                root.warn(
+                        move.partition() + " has no offset " + position.offset() + "; the nearest is " + move.offset());
             }
         }
         return ExitCodes.OK;
@@ -185,20 +178,14 @@ final class GroupCommand {
                             description = "Topic whose backlog is skipped")
                     String topic,
             @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
-        try (RaftMqClient client = root.connect()) {
-            new ResetRun(root, client.admin(), group, topic, dryRun).skip();
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> Positions.moved(GroupOps.skip(admin, group, topic, dryRun), dryRun));
     }
 
     @Command(name = "clone", description = "Creates a group that starts at another group's current position.")
     int copy(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String source,
             @Parameters(paramLabel = "NEW-GROUP", description = "Name of the group to create") String target) {
-        try (RaftMqClient client = root.connect()) {
-            root.print(Positions.copied(client.admin().cloneGroup(source, target)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> Positions.copied(admin.cloneGroup(source, target)));
     }
 
     @Command(
@@ -216,10 +203,7 @@ final class GroupCommand {
                             paramLabel = "TIME",
                             description = "Point in time, e.g. 2026-01-31T12:00:00Z")
                     String at) {
-        try (RaftMqClient client = root.connect()) {
-            root.print(Positions.copied(client.admin().forkGroup(source, target, Positions.time(root, at))));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> Positions.copied(admin.forkGroup(source, target, Positions.time(root, at))));
     }
 
     @Command(description = "Deletes a group and its offsets.")
@@ -228,94 +212,9 @@ final class GroupCommand {
             @Mixin Confirmation confirmation)
             throws IOException {
         confirmation.ask(root, "Delete group " + group + " with its offsets and dead letters?");
-        try (RaftMqClient client = root.connect()) {
-            deleteWithOffsets(client.admin(), group);
-            root.print(Shown.of("deleted " + group, Json.map("deleted", group)));
-        }
-        return ExitCodes.OK;
-    }
-
-    /** @param filters is given each filter of the group */
-    static Shown described(Admin admin, String name, @Nullable String topic, Consumer<String> filters) {
-        Optional<GroupDescription> registered = admin.describeGroup(name);
-        // Who only reads partitions and commits offsets registers nothing; its offsets are its trace.
-        GroupDescription group = registered.orElseGet(() -> new GroupDescription(
-                name, Mode.QUEUE_BOUND, 0, Map.of(), List.of(), 0, Map.of(), GroupSettings.unchanged()));
-        List<GroupDescription.Progress> progress = progress(admin, group, topic);
-        List<HiddenRefusal> refusals = admin.groupRefusals(name);
-        if (registered.isEmpty() && progress.stream().allMatch(partition -> partition.offset() < 0)) {
-            throw new RaftMqException(
-                    FailureCode.UNKNOWN_GROUP,
-                    false,
-                    false,
-                    "there is no consumer group " + name
-                            + refusals.stream()
-                                    .findFirst()
-                                    .map(first -> "; " + RefusalLines.text(first))
-                                    .orElse(""));
-        }
-        group.subscriptions().values().forEach(filters);
-        return Descriptions.group(group, progress, refusals);
-    }
-
-    static GroupLedger readLedger(Admin admin, String group, @Nullable String topic) {
-        return admin.groupLedger(group, topic == null ? List.of() : List.of(topic), LEDGER_WAIT);
-    }
-
-    static void deleteWithOffsets(Admin admin, String group) {
-        Optional<GroupDescription> known = admin.describeGroup(group);
-        boolean hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
-                        .orElse(true)
-                && deleteOffsets(admin, group);
-        if (known.isPresent() || !hadOffsets) {
-            admin.deleteGroup(group);
-        }
-    }
-
-    /** Older brokers cannot delete the offsets of a group that never subscribed. */
-    private static boolean deleteOffsets(Admin admin, String group) {
-        try {
-            return admin.deleteOffsets(group);
-        } catch (RaftMqException e) {
-            if (e.code() == FailureCode.UNKNOWN_API || e.code() == FailureCode.INVALID_ARGUMENT) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /** A group that only commits offsets subscribes to nothing: then each topic is asked whether the group was there. */
-    private static List<GroupDescription.Progress> progress(
-            Admin admin, GroupDescription group, @Nullable String only) {
-        if (group.classic() && group.mode() == Mode.BROADCAST) {
-            return List.of(); // its members keep their offsets in local files
-        }
-        Collection<String> topics = only != null
-                ? List.of(only)
-                : group.subscriptions().isEmpty()
-                        ? admin.listTopics()
-                        : group.subscriptions().keySet();
-        List<GroupDescription.Progress> progress = new ArrayList<>();
-        for (String topic : topics) {
-            for (GroupDescription.Progress partition :
-                    only != null ? admin.groupProgress(group.group(), topic) : progressIfAny(admin, group, topic)) {
-                if (only != null || !group.subscriptions().isEmpty() || partition.offset() >= 0) {
-                    progress.add(partition);
-                }
-            }
-        }
-        return progress;
-    }
-
-    /** A group may subscribe to topics that were deleted, or do not exist yet. */
-    private static List<GroupDescription.Progress> progressIfAny(Admin admin, GroupDescription group, String topic) {
-        try {
-            return admin.groupProgress(group.group(), topic);
-        } catch (RaftMqException e) {
-            if (e.code() == FailureCode.UNKNOWN_TOPIC) {
-                return List.of();
-            }
-            throw e;
-        }
+        return root.show(admin -> {
+            GroupOps.delete(admin, group);
+            return Shown.of("deleted " + group, ResultJson.DELETED.json(group));
+        });
     }
 }

@@ -5,11 +5,10 @@ import io.raftmq.client.NodeSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Shown;
-import java.util.LinkedHashMap;
+import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.ops.json.TopicJson;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The disk-full policy of a topic that sets none. It is a setting of each partition's leader. */
 final class InheritedPolicy {
@@ -18,10 +17,9 @@ final class InheritedPolicy {
     /** The topic's description with that policy. */
     static Shown describe(Admin admin, TopicDescription topic) {
         String policy = topic.settings().diskFullPolicy() == null ? ofLeaders(admin, topic) : null;
-        Shown described = Descriptions.topic(topic, policy);
-        Map<Object, @Nullable Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
-        json.put("inheritedDiskFullPolicy", policy);
-        return Shown.of(described.text(), json);
+        return Shown.of(
+                Descriptions.text(topic, policy),
+                Json.plus(TopicJson.TOPIC.json(topic), "inheritedDiskFullPolicy", policy));
     }
 
     private static String ofLeaders(Admin admin, TopicDescription topic) {
@@ -29,7 +27,7 @@ final class InheritedPolicy {
             String policies = topic.partitions().stream()
                     .map(TopicDescription.Partition::leader)
                     .distinct()
-                    .filter(ClientCommand.live(admin.describeCluster())::contains)
+                    .filter(LiveNodes.of(admin.describeCluster())::contains)
                     .map(node -> admin.nodeSettings(node)
                             .get("disk.full.policy")
                             .map(NodeSettings.Entry::value)

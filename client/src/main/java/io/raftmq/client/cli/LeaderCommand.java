@@ -1,9 +1,8 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.json.TopicJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,12 +30,11 @@ final class LeaderCommand {
                             description = "Id of the new leader; must hold a replica of the partition")
                     int node) {
         TopicPartition where = new TopicPartition(topic, partition);
-        try (RaftMqClient client = root.connect()) {
-            client.admin().transferLeader(where, node);
-            root.print(Shown.of(
+        return root.show(admin -> {
+            admin.transferLeader(where, node);
+            return Shown.of(
                     where + ": leadership transfer to node " + node + " requested",
-                    Json.map("topic", topic, "partition", partition, "leader", node)));
-        }
-        return ExitCodes.OK;
+                    TopicJson.TRANSFER.json(new TopicJson.Transfer(where, node)));
+        });
     }
 }

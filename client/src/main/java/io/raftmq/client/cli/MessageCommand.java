@@ -1,19 +1,18 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.wire.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,12 +63,7 @@ final class MessageCommand {
             throws IOException {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
         try (RaftMqClient client = root.connect()) {
-            MessageView message = place.message(client.admin())
-                    .orElseThrow(() -> new RaftMqException(
-                            FailureCode.OFFSET_OUT_OF_RANGE,
-                            false,
-                            false,
-                            "there is no message " + place + ": it never existed or is past retention"));
+            MessageView message = place.message(client.admin()).orElseThrow(() -> MessageOps.missing(place));
             if (bodyOnly) {
                 root.bytes().write(message.body());
             } else {
@@ -201,14 +195,13 @@ final class MessageCommand {
                             description = "Consumer group to redeliver to")
                     String group) {
         MessagePlace place = MessagePlace.of(idOrTopic, partition, offset);
-        try (RaftMqClient client = root.connect()) {
-            boolean offered = place.redeliver(client.admin(), group);
+        return root.show(admin -> {
+            boolean offered = place.redeliver(admin, group);
             String said = offered
                     ? "message " + place + " will be redelivered to group " + group
                     : "message " + place + " is already pending delivery to group " + group + "; nothing was done";
-            root.print(Shown.of(said, Json.map("offered", offered)));
-        }
-        return ExitCodes.OK;
+            return Shown.of(said, ResultJson.OFFERED.json(offered));
+        });
     }
 
     private static Shown line(MessageView message) {
@@ -216,10 +209,10 @@ final class MessageCommand {
                 Printable.line(message.id() + "  " + message.storeTime() + "  tag "
                         + (message.tag() == null ? "-" : message.tag()) + "  keys " + message.keys() + "  "
                         + message.body().length + " bytes"),
-                shown(message).json());
+                MessageJson.STORED.json(message));
     }
 
-    static Shown shown(MessageView message) {
+    private static Shown shown(MessageView message) {
         String text = new Table("id", message.id().toString())
                 .row("topic", message.topic())
                 .row("partition", message.partition())
@@ -233,38 +226,6 @@ final class MessageCommand {
                 .row("stored", message.storeTime())
                 .row("body bytes", message.body().length)
                 .toString();
-        return Shown.of(
-                text + "\n\n" + message.bodyAsString(),
-                Json.map(
-                        "id",
-                        message.id(),
-                        "topic",
-                        message.topic(),
-                        "partition",
-                        message.partition(),
-                        "offset",
-                        message.offset(),
-                        "tag",
-                        message.tag(),
-                        "keys",
-                        message.keys(),
-                        "uniqueId",
-                        message.uniqueId(),
-                        "properties",
-                        message.properties(),
-                        "messageGroup",
-                        message.messageGroup(),
-                        "flag",
-                        message.flag(),
-                        "priority",
-                        message.priority(),
-                        "bornTime",
-                        message.bornTime(),
-                        "bornHost",
-                        message.bornHost(),
-                        "storeTime",
-                        message.storeTime(),
-                        "bodyBase64",
-                        Base64.getEncoder().encodeToString(message.body())));
+        return Shown.of(text + "\n\n" + message.bodyAsString(), MessageJson.STORED.json(message));
     }
 }

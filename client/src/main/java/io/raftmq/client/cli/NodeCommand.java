@@ -1,9 +1,10 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.json.NodeJson;
+import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.wire.text.Counts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,12 @@ final class NodeCommand {
         try (RaftMqClient client = root.connect()) {
             if (undo) {
                 client.admin().undrainNode(node);
-                root.print(Shown.of("node " + node + " accepts partitions again", Json.map("node", node)));
+                root.print(Shown.of("node " + node + " accepts partitions again", ResultJson.UNDRAINED.json(node)));
             } else {
                 int left = client.admin().drainNode(node);
                 root.print(Shown.of(
                         "node " + node + " is draining, " + Counts.of(left, "partition") + " left",
-                        Json.map("node", node, "partitionsLeft", left)));
+                        NodeJson.DRAIN.json(new NodeJson.Drain(node, left))));
             }
         }
         return ExitCodes.OK;
@@ -85,10 +86,9 @@ final class NodeCommand {
 
     @Command(description = "Removes a drained node from the cluster.")
     int remove(@Parameters(paramLabel = "NODE", description = "Node id") int node) {
-        try (RaftMqClient client = root.connect()) {
-            client.admin().removeNode(node);
-            root.print(Shown.of("removed node " + node, Json.map("removed", node)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            admin.removeNode(node);
+            return Shown.of("removed node " + node, ResultJson.REMOVED.json(node));
+        });
     }
 }

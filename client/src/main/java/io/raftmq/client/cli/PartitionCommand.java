@@ -1,9 +1,8 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.json.TopicJson;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,16 +43,15 @@ final class PartitionCommand {
             throw new IllegalArgumentException("specify either --to NODE,... or --cancel");
         }
         TopicPartition where = new TopicPartition(topic, partition);
-        try (RaftMqClient client = root.connect()) {
+        return root.show(admin -> {
             if (cancel) {
-                client.admin().cancelMove(where);
+                admin.cancelMove(where);
             } else {
-                client.admin().movePartition(where, nodes);
+                admin.movePartition(where, nodes);
             }
-            root.print(Shown.of(
+            return Shown.of(
                     cancel ? where + ": move cancelled" : where + " is moving to " + nodes,
-                    Json.map("topic", topic, "partition", partition, "to", cancel ? List.of() : nodes)));
-        }
-        return ExitCodes.OK;
+                    TopicJson.MOVE.json(new TopicJson.Move(where, cancel ? List.of() : nodes)));
+        });
     }
 }

@@ -1,39 +1,34 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.GroupCopy;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.OffsetMove;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.Position;
+import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.wire.text.Times;
-import io.raftmq.client.wire.text.ValueException;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Places in a partition as people write them. */
 final class Positions {
-    static final Comparator<TopicPartition> BY_PARTITION =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+    private static final String OPTION = "--%s";
 
     private Positions() {}
 
     /** earliest, latest or a time. */
     static StartFrom startFrom(RootCommand root, String text) {
-        try {
-            return switch (text.toLowerCase(Locale.ROOT)) {
-                case "earliest" -> StartFrom.earliest();
-                case "latest" -> StartFrom.latest();
-                default -> StartFrom.time(time(root, text));
-            };
-        } catch (ValueException e) {
-            String hint = text.matches("\\d{1,7}") ? " (an offset needs --partition)" : "; or use earliest or latest";
-            throw new IllegalArgumentException(e.getMessage() + hint, e);
-        }
+        return Position.parseStart(text, time -> time(root, time), OPTION);
+    }
+
+    static Position position(RootCommand root, String text, @Nullable Integer partition) {
+        return Position.parse(text, partition, time -> time(root, time), OPTION);
     }
 
     /** A time without a zone is local, and the user is told how it was read. */
@@ -45,31 +40,26 @@ final class Positions {
         return time;
     }
 
-    static boolean isOffset(String text) {
-        return !text.isEmpty() && text.chars().allMatch(Character::isDigit);
-    }
-
-    /** A number. */
-    static long offset(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not an offset; with --partition, --to takes a number", e);
+    static Shown moved(List<GroupOps.Reset> resets, boolean dryRun) {
+        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "LAG", "OLD OFFSET", "OLD LAG");
+        for (GroupOps.Reset reset : resets) {
+            OffsetMove move = reset.move();
+            TopicPartition at = move.partition();
+            GroupDescription.Progress before = move.before();
+            table.row(at.topic(), at.partition(), move.offset(), move.lag(), before.offset(), before.lag());
         }
+        return Shown.of(
+                table + (dryRun ? "\ndry run: nothing was changed" : ""), GroupJson.OFFSET_MOVE.jsonArray(resets));
     }
 
     static Shown copied(List<GroupCopy> copies) {
         Table table = new Table("TOPIC", "PARTITION", "OFFSET", "STATE AS OF");
-        List<Object> rows = new ArrayList<>();
         for (GroupCopy copy : copies) {
             String topic = copy.partition().topic();
             int partition = copy.partition().partition();
             Object stateAt = copy.stateAt() == null ? "-" : copy.stateAt();
             table.row(topic, partition, copy.offset(), stateAt);
-            rows.add(Json.map(
-                    "topic", topic, "partition", partition, "offset", copy.offset(), "stateAt", stateAt.toString()));
         }
-        return Shown.of(table.toString(), rows);
+        return Shown.of(table.toString(), GroupJson.COPY.jsonArray(copies));
     }
 }

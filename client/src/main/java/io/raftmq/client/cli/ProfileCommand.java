@@ -1,9 +1,9 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.ClientOptions;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,10 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.MoveProgress;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RebalancePlan;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.NodeOps;
+import io.raftmq.client.ops.json.NodeJson;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.util.stream.Collectors;
@@ -17,7 +18,6 @@ import picocli.CommandLine.Option;
 /** The options and steps of {@code cluster rebalance}. */
 final class RebalanceRun {
     private static final long POLL_MILLIS = 500;
-    private static final int MAX_CONCURRENT = 64;
 
     @Option(names = "--dry-run", description = "Only print the plan")
     private boolean dryRun;
@@ -26,7 +26,7 @@ final class RebalanceRun {
             names = "--max-concurrent",
             paramLabel = "N",
             description = "Partitions that move at a time, 1 to 64; default 4")
-    private int maxConcurrent = 4;
+    private int maxConcurrent = NodeOps.DEFAULT_CONCURRENT_MOVES;
 
     @Option(names = "--no-wait", description = "Return once the moves are queued")
     private boolean noWait;
@@ -43,8 +43,8 @@ final class RebalanceRun {
     int run(RootCommand root) throws IOException, InterruptedException {
         if (Stream.of(dryRun, status, cancel).filter(given -> given).count() > 1) {
             throw new IllegalArgumentException("specify only one of --dry-run, --status and --cancel");
-        } else if (maxConcurrent < 1 || maxConcurrent > MAX_CONCURRENT) {
-            throw new IllegalArgumentException("--max-concurrent must be from 1 to " + MAX_CONCURRENT);
+        } else if (maxConcurrent < 1 || maxConcurrent > NodeOps.MAX_CONCURRENT_MOVES) {
+            throw new IllegalArgumentException("--max-concurrent must be from 1 to " + NodeOps.MAX_CONCURRENT_MOVES);
         }
         try (RaftMqClient client = root.connect()) {
             Admin admin = client.admin();
@@ -79,7 +79,7 @@ final class RebalanceRun {
         }
     }
 
-    static Shown shown(MoveProgress progress) {
+    private static Shown shown(MoveProgress progress) {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"
@@ -87,10 +87,10 @@ final class RebalanceRun {
                                 + progress.waiting().stream()
                                         .map(why -> "\n  " + why)
                                         .collect(Collectors.joining()),
-                Json.map("queued", progress.queued(), "moving", progress.moving(), "waiting", progress.waiting()));
+                NodeJson.MOVE_PROGRESS.json(progress));
     }
 
-    static Shown shown(RebalancePlan plan) {
+    private static Shown shown(RebalancePlan plan) {
         Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "CHANGE");
         plan.moves()
                 .forEach(move -> moves.row(
@@ -111,37 +111,6 @@ final class RebalanceRun {
                         ? ""
                         : "\n\n" + Counts.of(plan.skippedPartitions(), "partition was", "partitions were")
                                 + " left out: moving, being repaired, or on a node that is down or draining");
-        return Shown.of(
-                text,
-                Json.map(
-                        "moves",
-                                plan.moves().stream()
-                                        .map(move -> Json.map(
-                                                "topic",
-                                                move.topic(),
-                                                "partition",
-                                                move.partition(),
-                                                "from",
-                                                move.from(),
-                                                "to",
-                                                move.to()))
-                                        .toList(),
-                        "nodes",
-                                plan.nodes().stream()
-                                        .map(node -> Json.map(
-                                                "node",
-                                                node.nodeId(),
-                                                "rack",
-                                                node.rack(),
-                                                "replicas",
-                                                node.replicas(),
-                                                "replicasAfter",
-                                                node.replicasAfter(),
-                                                "leaders",
-                                                node.leaders(),
-                                                "leadersAfter",
-                                                node.leadersAfter()))
-                                        .toList(),
-                        "skippedPartitions", plan.skippedPartitions()));
+        return Shown.of(text, NodeJson.REBALANCE_PLAN.json(plan));
     }
 }

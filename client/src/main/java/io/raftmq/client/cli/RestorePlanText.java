@@ -3,10 +3,11 @@ package io.raftmq.client.cli;
 import io.raftmq.client.cli.backup.Backups;
 import io.raftmq.client.cli.backup.RestorePlan;
 import io.raftmq.client.cli.backup.Transfer;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.RestoreSurvey;
@@ -49,7 +50,7 @@ final class RestorePlanText {
                     "replicas",
                     copies,
                     "retention",
-                    Units.jsonText(kept),
+                    Syntax.stableText(kept),
                     "bytes",
                     bytes));
         }

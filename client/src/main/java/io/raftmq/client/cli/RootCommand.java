@@ -1,13 +1,14 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Credentials;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TlsOptions;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.Printable;
 import java.io.IOException;
@@ -276,6 +277,14 @@ final class RootCommand {
             }
         }
         return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    /** Connects, runs an admin operation and prints its result. Returns the exit code of success. */
+    int show(Function<Admin, Shown> operation) {
+        try (RaftMqClient client = connect()) {
+            print(operation.apply(client.admin()));
+        }
+        return ExitCodes.OK;
     }
 
     Terminal terminal() {

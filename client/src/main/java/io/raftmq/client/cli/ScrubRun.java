@@ -3,8 +3,10 @@ package io.raftmq.client.cli;
 import io.raftmq.client.Admin;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ScrubStatus;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.NodeOps;
+import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.ops.json.NodeJson;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,13 +32,7 @@ final class ScrubRun implements Shown {
     /** Returns the exit code. */
     int run(Admin admin, long bytesPerSecond, boolean acceptLoss) throws InterruptedException {
         for (int node : nodes) {
-            attempt(
-                    node,
-                    () -> results.put(
-                            node,
-                            acceptLoss
-                                    ? admin.startScrubAcceptingLoss(node, bytesPerSecond)
-                                    : admin.startScrub(node, bytesPerSecond)));
+            attempt(node, () -> results.put(node, NodeOps.startScrub(admin, node, bytesPerSecond, acceptLoss)));
         }
         while (!running().isEmpty()) {
             Thread.sleep(POLL_MILLIS);
@@ -97,28 +93,10 @@ final class ScrubRun implements Shown {
     public Object json() {
         return Json.map(
                 "nodes",
-                results.values().stream().map(ScrubRun::json).toList(),
+                NodeJson.SCRUB.jsonArray(results.values()),
                 "errors",
                 errors.entrySet().stream()
                         .map(error -> Json.map("node", error.getKey(), "message", error.getValue()))
                         .toList());
-    }
-
-    static Object json(ScrubStatus status) {
-        return Json.map(
-                "node", status.nodeId(),
-                "bytesRead", status.bytesRead(),
-                "entriesRepaired", status.entriesRepaired(),
-                "unrepaired", status.unrepaired(),
-                "findings",
-                        status.findings().stream()
-                                .map(each -> Json.map(
-                                        "description",
-                                        each.description(),
-                                        "repaired",
-                                        each.repaired(),
-                                        "givenUp",
-                                        each.givenUp()))
-                                .toList());
     }
 }

@@ -2,16 +2,16 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.DiskFullPolicy;
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Leaders;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.TopicOps;
+import io.raftmq.client.ops.UsageTotals;
+import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class TopicCommand {
             @Option(
                             names = "--partitions",
                             paramLabel = "N",
-                            defaultValue = "4",
+                            defaultValue = "" + TopicOps.DEFAULT_PARTITIONS,
                             description = "Partition count, 1 to 10,000; default 4")
                     int partitions,
             @Option(
@@ -61,21 +61,14 @@ final class TopicCommand {
                             names = "--if-not-exists",
                             description = "Succeed if the topic already exists, even with different settings")
                     boolean ifNotExists) {
-        try (RaftMqClient client = root.connect()) {
+        return root.show(admin -> {
             TopicSettings wanted = settings(settings);
             if (replicas != null) {
                 wanted = wanted.withReplicationFactor(replicas);
             }
-            try {
-                client.admin().createTopic(name, partitions, wanted);
-            } catch (RaftMqException e) {
-                if (!ifNotExists || e.code() != FailureCode.TOPIC_EXISTS) {
-                    throw e;
-                }
-            }
-            root.print(Descriptions.topic(Leaders.await(client.admin(), name, root.timeout())));
-        }
-        return ExitCodes.OK;
+            TopicOps.create(admin, name, partitions, wanted, ifNotExists);
+            return Descriptions.topic(Leaders.await(admin, name, root.timeout()));
+        });
     }
 
     @Command(description = "Lists all topics.")
@@ -99,17 +92,16 @@ final class TopicCommand {
                             names = {"-l", "--details"},
                             description = "Add offsets, sizes and groups; the default on a terminal")
                     boolean details) {
-        try (RaftMqClient client = root.connect()) {
-            TopicDescription topic = client.admin().describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
+        return root.show(admin -> {
+            TopicDescription topic = TopicOps.existing(admin, name);
             boolean wanted = details || root.json() || root.terminal().out();
-            Usage usage = wanted ? Usage.ifAvailable(root, client.admin(), List.of(name)) : null;
+            UsageTotals usage = wanted ? Usage.ifAvailable(root, admin, List.of(name)) : null;
             if (details && usage == null) {
                 root.warn("offsets, sizes and groups need an administrator, and brokers that report them");
             }
-            Shown described = InheritedPolicy.describe(client.admin(), topic);
-            root.print(usage == null ? described : usage.addedTo(described));
-        }
-        return ExitCodes.OK;
+            Shown described = InheritedPolicy.describe(admin, topic);
+            return usage == null ? described : Usage.addedTo(described, usage);
+        });
     }
 
     @Command(description = "Changes the given settings of a topic, or adds partitions.")
@@ -134,12 +126,7 @@ final class TopicCommand {
             if (replicas != null) {
                 confirmErasure(client.admin(), name, replicas, confirmation);
             }
-            TopicDescription topic = client.admin().alterTopic(name, partitions, settings(settings));
-            if (replicas != null) {
-                // Last, because it may erase replicas: that must not happen if another change is refused.
-                client.admin().setReplicationFactor(name, replicas);
-                topic = client.admin().describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
-            }
+            TopicDescription topic = TopicOps.alter(client.admin(), name, partitions, settings(settings), replicas);
             root.print(Descriptions.topic(topic));
             Duration retention = settings(settings).retention();
             if (retention != null && !retention.isNegative() && retention.toHours() == 0) {
@@ -155,22 +142,18 @@ final class TopicCommand {
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String name, @Mixin Confirmation confirmation)
             throws IOException {
         confirmation.ask(root, "Delete topic " + name + " and all its messages?");
-        try (RaftMqClient client = root.connect()) {
-            client.admin().deleteTopic(name);
-            root.print(Shown.of("deleted " + name, Json.map("deleted", name)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            admin.deleteTopic(name);
+            return Shown.of("deleted " + name, ResultJson.DELETED.json(name));
+        });
     }
 
     private void confirmErasure(Admin admin, String name, int replicas, Confirmation confirmation) throws IOException {
-        TopicDescription topic = admin.describeTopic(name).orElseThrow(() -> Leaders.unknownTopic(name));
-        int erased = topic.partitions().stream()
-                .mapToInt(partition -> Math.max(0, partition.replicas().size() - replicas))
-                .sum();
-        if (erased > 0 && replicas > 0) {
+        int erased = TopicOps.erasedReplicas(admin, name, replicas);
+        if (erased > 0) {
             root.warn("this erases " + Counts.of(erased, "replica") + " of topic " + name + "; with "
                     + Counts.of(replicas, "replica") + ", a partition stays available while at most "
-                    + (replicas - 1) / 2 + " of its nodes are down");
+                    + TopicOps.toleratedFailures(replicas) + " of its nodes are down");
             confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
         }
     }
@@ -183,7 +166,7 @@ final class TopicCommand {
                         given.retention,
                         given.retentionBytes,
                         given.flush,
-                        given.maxMessageBytes(),
+                        given.maxMessageBytes,
                         given.dedupeWindow,
                         given.diskFullPolicy);
     }
@@ -212,9 +195,9 @@ final class TopicCommand {
         @Option(
                 names = "--max-message-bytes",
                 paramLabel = "SIZE",
-                converter = Units.SizeConverter.class,
+                converter = Units.MessageSizeConverter.class,
                 description = "Maximum message size; larger messages are rejected")
-        private @Nullable Long maxMessageBytes;
+        private @Nullable Integer maxMessageBytes;
 
         @Option(
                 names = "--dedupe-window",
@@ -228,9 +211,5 @@ final class TopicCommand {
                 description =
                         "When most replicas lack disk space: DELETE the oldest unconsumed messages, REFUSE sends, or DEFAULT to follow disk.full.policy")
         private @Nullable DiskFullPolicy diskFullPolicy;
-
-        private @Nullable Integer maxMessageBytes() {
-            return maxMessageBytes == null ? null : (int) Math.min(Integer.MAX_VALUE, maxMessageBytes);
-        }
     }
 }

@@ -4,14 +4,11 @@ import io.raftmq.client.DeadLetter;
 import io.raftmq.client.GroupTrace;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.TraceJson;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.text.Counts;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a message's story. */
@@ -21,7 +18,7 @@ final class TraceText {
     static Shown shown(MessageTrace trace) {
         StringBuilder text = new StringBuilder(head(trace).toString());
         trace.groups().forEach(group -> text.append("\n\n").append(group(group)));
-        return Shown.of(text.toString(), json(trace));
+        return Shown.of(text.toString(), TraceJson.TRACE.json(trace));
     }
 
     private static Table head(MessageTrace trace) {
@@ -132,98 +129,5 @@ final class TraceText {
 
     private static String orDash(@Nullable Object value) {
         return value == null ? "-" : value.toString();
-    }
-
-    static Map<String, ?> json(MessageTrace trace) {
-        MessageView message = trace.message();
-        MessageTrace.Source source = trace.source();
-        MessageTrace.Hold hold = trace.hold();
-        return Json.map(
-                "id",
-                trace.id(),
-                "topic",
-                trace.topic(),
-                "state",
-                trace.state(),
-                "bornTime",
-                message == null ? null : message.bornTime(),
-                "bornHost",
-                message == null ? null : message.bornHost(),
-                "storeTime",
-                message == null ? null : message.storeTime(),
-                "producerId",
-                source == null ? null : source.producerId(),
-                "producerEpoch",
-                source == null ? null : source.epoch(),
-                "sequence",
-                source == null ? null : source.sequence(),
-                "raftIndex",
-                trace.raftIndex(),
-                "queuedIndex",
-                trace.queuedIndex(),
-                "logIndex",
-                trace.logIndex(),
-                "due",
-                hold == null ? null : hold.due(),
-                "transactionOf",
-                hold == null ? null : hold.producerGroup(),
-                "heldUntil",
-                hold == null ? null : hold.ended(),
-                "decidedBy",
-                hold == null ? null : hold.decidedBy(),
-                "groups",
-                trace.groups().stream().map(TraceText::json).toList());
-    }
-
-    private static Map<String, ?> json(GroupTrace group) {
-        GroupTrace.Failure failure = group.failure();
-        DeadLetter letter = group.deadLetter();
-        List<?> events = group.events().stream()
-                .map(event -> Json.map(
-                        "kind",
-                        event.kind(),
-                        "time",
-                        event.time(),
-                        "member",
-                        event.member(),
-                        "attempt",
-                        event.attempt(),
-                        "reason",
-                        event.reason(),
-                        "note",
-                        event.note()))
-                .toList();
-        @Nullable Instant until = group.until();
-        return Json.map(
-                "group",
-                group.group(),
-                "place",
-                group.place(),
-                "attempt",
-                group.attempt(),
-                "member",
-                group.member(),
-                "until",
-                until,
-                "lastFailure",
-                failure == null
-                        ? null
-                        : Json.map(
-                                "reason",
-                                failure.reason(),
-                                "attempt",
-                                failure.attempt(),
-                                "time",
-                                failure.time(),
-                                "note",
-                                failure.note()),
-                "deadLetter",
-                letter == null ? null : letter.number(),
-                "begunOffset",
-                group.begunOffset(),
-                "begunAt",
-                group.begunAt(),
-                "events",
-                events);
     }
 }

@@ -4,9 +4,9 @@ import io.raftmq.client.MessageId;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TransactionDecision;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.MessageJson;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -65,28 +65,10 @@ final class TransactionCommand {
             open.forEach(each -> table.row(
                     each.id(), each.group(), each.storeTime(), each.checks(), each.nextCheck(), each.expires()));
             if (root.json() || !open.isEmpty()) {
-                root.print(Shown.of(
-                        table.toString(),
-                        open.stream().map(TransactionCommand::json).toList()));
+                root.print(Shown.of(table.toString(), MessageJson.TRANSACTION.jsonArray(open)));
             }
         }
         return ExitCodes.OK;
-    }
-
-    static Object json(OpenTransaction each) {
-        return Json.map(
-                "id",
-                each.id(),
-                "group",
-                each.group(),
-                "stored",
-                each.storeTime(),
-                "checks",
-                each.checks(),
-                "nextCheck",
-                each.nextCheck(),
-                "expires",
-                each.expires());
     }
 
     @Command(description = "Commits or rolls back a transaction on behalf of its producer. This cannot be undone.")
@@ -98,11 +80,11 @@ final class TransactionCommand {
             throw new IllegalArgumentException(
                     id + " is not the id of a half message; expected an id such as 1f3a-2-h17");
         }
-        try (RaftMqClient client = root.connect()) {
-            client.admin().resolveTransaction(transaction, way.decision());
+        return root.show(admin -> {
+            admin.resolveTransaction(transaction, way.decision());
             String done = way.decision() == TransactionDecision.COMMIT ? "committed" : "rolled back";
-            root.print(Shown.of(id + " is " + done, Json.map("id", id, "decision", way.decision())));
-        }
-        return ExitCodes.OK;
+            return Shown.of(
+                    id + " is " + done, MessageJson.RESOLVED.json(new MessageJson.Resolved(id, way.decision())));
+        });
     }
 }

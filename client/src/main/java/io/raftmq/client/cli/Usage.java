@@ -5,43 +5,26 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.UsageTotals;
+import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.ops.json.TopicJson;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What the partitions of some topics hold, and how far their groups are behind. */
 final class Usage {
-    private final List<PartitionUsage> partitions;
-    private final SortedMap<String, Totals> groups = new TreeMap<>();
 
-    private static final class Totals {
-        private final SortedSet<String> topics = new TreeSet<>();
-        private long lag;
-        private long deadLetters;
-    }
-
-    Usage(List<PartitionUsage> partitions) {
-        this.partitions = partitions;
-        for (PartitionUsage partition : partitions) {
-            for (PartitionUsage.Group group : partition.groups()) {
-                Totals totals = groups.computeIfAbsent(group.name(), name -> new Totals());
-                totals.topics.add(partition.partition().topic());
-                totals.lag += group.lag();
-                totals.deadLetters += group.deadLetters();
-            }
-        }
-    }
+    private Usage() {}
 
     /**
      * Asks the partitions' leaders, and warns if some do not respond.
@@ -49,9 +32,15 @@ final class Usage {
      * @param topics empty for all topics
      * @return null if the user is no administrator, or the brokers are too old to tell
      */
-    static @Nullable Usage ifAvailable(RootCommand root, Admin admin, List<String> topics) {
+    static @Nullable UsageTotals ifAvailable(RootCommand root, Admin admin, List<String> topics) {
         try {
-            return of(root, admin, topics);
+            PartitionUsage.Report report = admin.usage(topics);
+            if (!report.unavailable().isEmpty()) {
+                root.warn("the figures and groups of "
+                        + Counts.of(report.unavailable().size(), "partition") + ", such as "
+                        + report.unavailable().get(0) + ", are missing: no leader responded");
+            }
+            return new UsageTotals(report.partitions());
         } catch (RaftMqException e) {
             if (e.code() == FailureCode.FORBIDDEN || e.code() == FailureCode.UNKNOWN_API) {
                 return null;
@@ -60,29 +49,22 @@ final class Usage {
         }
     }
 
-    private static Usage of(RootCommand root, Admin admin, List<String> topics) {
-        PartitionUsage.Report report = admin.usage(topics);
-        if (!report.unavailable().isEmpty()) {
-            root.warn("the figures and groups of "
-                    + Counts.of(report.unavailable().size(), "partition") + ", such as "
-                    + report.unavailable().get(0) + ", are missing: no leader responded");
-        }
-        return new Usage(report.partitions());
-    }
-
-    /** Includes the groups that only commit offsets, which the metadata does not know. */
-    SortedSet<String> groupNames() {
-        return new TreeSet<>(groups.keySet());
-    }
-
     /** One row for each group. Without usage, lag and dead letters are unknown. */
-    static Shown groups(Admin admin, SortedSet<String> names, @Nullable Usage usage) {
+    static Shown groups(Admin admin, SortedSet<String> names, @Nullable UsageTotals usage) {
         Table table = new Table("GROUP", "MODE", "MEMBERS", "LAG", "DEAD LETTERS", "TOPICS");
         List<Object> rows = new ArrayList<>();
+        Map<String, PartitionUsage.Group> figures = usage == null ? null : usage.groups();
+        Map<String, SortedSet<String>> consumed = new HashMap<>();
+        for (PartitionUsage each : usage == null ? List.<PartitionUsage>of() : usage.partitions()) {
+            each.groups()
+                    .forEach(group -> consumed.computeIfAbsent(group.name(), name -> new TreeSet<>())
+                            .add(each.partition().topic()));
+        }
         for (String name : names) {
             Optional<GroupDescription> group = admin.describeGroup(name);
-            Totals totals = usage == null ? null : usage.groups.getOrDefault(name, new Totals());
-            SortedSet<String> topics = totals == null ? new TreeSet<>() : new TreeSet<>(totals.topics);
+            PartitionUsage.Group totals =
+                    figures == null ? null : figures.getOrDefault(name, new PartitionUsage.Group(name, 0, 0));
+            SortedSet<String> topics = consumed.getOrDefault(name, new TreeSet<>());
             group.ifPresent(known -> topics.addAll(known.subscriptions().keySet()));
             GroupDescription.Mode mode = group.map(GroupDescription::mode).orElse(GroupDescription.Mode.QUEUE_BOUND);
             int members = group.map(known -> known.members().size()).orElse(0);
@@ -90,51 +72,33 @@ final class Usage {
                     name,
                     mode,
                     members,
-                    totals == null ? "?" : totals.lag,
-                    totals == null ? "?" : totals.deadLetters,
+                    totals == null ? "?" : totals.lag(),
+                    totals == null ? "?" : totals.deadLetters(),
                     topics.isEmpty() ? "-" : String.join(",", topics));
             rows.add(Json.map(
                     "group", name,
                     "mode", mode,
                     "members", members,
-                    "lag", totals == null ? null : totals.lag,
-                    "deadLetters", totals == null ? null : totals.deadLetters,
+                    "lag", totals == null ? null : totals.lag(),
+                    "deadLetters", totals == null ? null : totals.deadLetters(),
                     "topics", topics));
         }
         return Shown.of(table.toString(), rows);
     }
 
     /** The topic's description with these figures added. */
-    Shown addedTo(Shown described) {
+    static Shown addedTo(Shown described, UsageTotals totals) {
         Table offsets = new Table("PARTITION", "START", "END", "MESSAGES", "BYTES");
-        List<Object> offsetRows = new ArrayList<>();
-        long messages = 0;
-        long bytes = 0;
-        for (PartitionUsage usage : partitions) {
-            int partition = usage.partition().partition();
+        for (PartitionUsage usage : totals.partitions()) {
             long held = usage.endOffset() - usage.logStartOffset();
-            messages += held;
-            bytes += usage.bytes();
-            offsets.row(partition, usage.logStartOffset(), usage.endOffset(), held, usage.bytes());
-            offsetRows.add(Json.map(
-                    "partition", partition,
-                    "logStartOffset", usage.logStartOffset(),
-                    "endOffset", usage.endOffset(),
-                    "bytes", usage.bytes()));
+            offsets.row(usage.partition().partition(), usage.logStartOffset(), usage.endOffset(), held, usage.bytes());
         }
-        offsets.row("total", "", "", messages, bytes);
+        offsets.row("total", "", "", totals.messages(), totals.bytes());
         Table lags = new Table("GROUP", "LAG", "DEAD LETTERS");
-        List<Object> groupRows = new ArrayList<>();
-        groups.forEach((name, totals) -> {
-            lags.row(name, totals.lag, totals.deadLetters);
-            groupRows.add(Json.map("group", name, "lag", totals.lag, "deadLetters", totals.deadLetters));
-        });
-        Map<Object, Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
-        json.put("messages", messages);
-        json.put("bytes", bytes);
-        json.put("offsets", offsetRows);
-        json.put("groups", groupRows);
-        String added = "\n\n" + offsets + (groups.isEmpty() ? "" : "\n\n" + lags);
+        totals.groups().forEach((name, group) -> lags.row(name, group.lag(), group.deadLetters()));
+        Map<Object, @Nullable Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
+        json.putAll(TopicJson.USAGE.json(totals));
+        String added = "\n\n" + offsets + (totals.groups().isEmpty() ? "" : "\n\n" + lags);
         return Shown.of(described.text() + added, json);
     }
 }

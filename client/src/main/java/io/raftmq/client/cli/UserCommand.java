@@ -1,17 +1,14 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.FailureCode;
-import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.UserOps;
+import io.raftmq.client.ops.json.AccessJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +66,10 @@ final class UserCommand {
         Passwords.New password = Passwords.ofNewUser(passwordFile);
         Passwords.New secret = signing.read();
         User user = new User(name, administrator, grants(send, receive, groups), false, observer);
-        try (RaftMqClient client = root.connect()) {
-            User created = secret == null
-                    ? client.admin().createUser(user, password.secret())
-                    : client.admin().createUser(user, password.secret(), secret.secret());
-            root.print(shown(created, password, secret));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            User created = UserOps.create(admin, user, password.secret(), secret == null ? null : secret.secret());
+            return shown(created, password, secret);
+        });
     }
 
     @Command(
@@ -144,42 +138,28 @@ final class UserCommand {
                 grants(noSend, noReceive, noGroups),
                 removeSecret ? new char[0] : newSecret,
                 observer);
-        try (RaftMqClient client = root.connect()) {
-            root.print(shown(client.admin().alterUser(name, change), password, secret));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> shown(admin.alterUser(name, change), password, secret));
     }
 
     @Command(description = "Deletes a user. Further requests on the user's open connections are rejected.")
     int delete(@Parameters(paramLabel = "NAME", description = "User name") String name) {
-        try (RaftMqClient client = root.connect()) {
-            client.admin().deleteUser(name);
-            root.print(Shown.of("deleted user " + name, Json.map("deleted", name)));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            admin.deleteUser(name);
+            return Shown.of("deleted user " + name, ResultJson.DELETED.json(name));
+        });
     }
 
     @Command(description = "Lists all users.")
     int list() {
-        try (RaftMqClient client = root.connect()) {
-            List<User> users = client.admin().listUsers();
-            root.print(Shown.of(
-                    table(users), users.stream().map(user -> json(user)).toList()));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> {
+            List<User> users = admin.listUsers();
+            return Shown.of(table(users), AccessJson.USER.jsonArray(users));
+        });
     }
 
     @Command(description = "Shows a user's permissions.")
     int describe(@Parameters(paramLabel = "NAME", description = "User name") String name) {
-        try (RaftMqClient client = root.connect()) {
-            User found = client.admin().listUsers().stream()
-                    .filter(user -> user.name().equals(name))
-                    .findFirst()
-                    .orElseThrow(() ->
-                            new RaftMqException(FailureCode.UNKNOWN_USER, false, false, "there is no user " + name));
-            root.print(shown(found, null, null));
-        }
-        return ExitCodes.OK;
+        return root.show(admin -> shown(UserOps.existing(admin, name), null, null));
     }
 
     /** Options that were not given are null here. */
@@ -195,7 +175,7 @@ final class UserCommand {
     /** A password or secret is shown only if it was generated here. */
     private static Shown shown(User user, Passwords.@Nullable New password, Passwords.@Nullable New secret) {
         String text = table(List.of(user));
-        Map<String, Object> json = json(user);
+        Map<String, @Nullable Object> json = AccessJson.USER.json(user);
         if (password != null && password.madeUp() != null) {
             text += "\npassword (shown only once): " + password.madeUp();
             json.put("password", password.madeUp());
@@ -228,17 +208,5 @@ final class UserCommand {
 
     private static String text(List<String> names) {
         return names.isEmpty() ? "-" : String.join(",", names);
-    }
-
-    static Map<String, Object> json(User user) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", user.name());
-        json.put("administrator", user.administrator());
-        json.put("send", new ArrayList<>(user.grants().send()));
-        json.put("receive", new ArrayList<>(user.grants().receive()));
-        json.put("groups", new ArrayList<>(user.grants().groups()));
-        json.put("hasSigningSecret", user.hasSigningSecret());
-        json.put("observer", user.observer());
-        return json;
     }
 }

@@ -1,7 +1,7 @@
 package io.raftmq.client.cli;
 
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.Build;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.raftmq.broker.tool.migrate;
 
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.SystemTopic;
 import java.util.ArrayList;
 import java.util.HashSet;

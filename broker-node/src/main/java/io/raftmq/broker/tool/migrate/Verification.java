@@ -1,9 +1,9 @@
 package io.raftmq.broker.tool.migrate;
 
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.text.Counts;
 import java.util.ArrayList;
 import java.util.HashSet;

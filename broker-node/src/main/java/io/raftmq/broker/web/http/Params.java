@@ -62,16 +62,6 @@ public final class Params {
         return Collections.unmodifiableSet(values.keySet());
     }
 
-    /** Refuses any other parameter, so that a misspelled one is not ignored. */
-    public Params allowOnly(String... known) {
-        for (String name : values.keySet()) {
-            if (!List.of(known).contains(name)) {
-                throw invalid(name, "is unknown; expected: " + String.join(", ", known));
-            }
-        }
-        return this;
-    }
-
     /** All values of a repeated parameter. */
     public List<String> all(String name) {
         return values.getOrDefault(name, List.of()).stream()

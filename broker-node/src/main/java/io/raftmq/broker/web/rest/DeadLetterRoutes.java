@@ -5,10 +5,11 @@ import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.MessageId;
-import io.raftmq.client.MessageView;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.json.Shape;
 import java.util.List;
 
 /** A group's dead letters. */
@@ -26,30 +27,30 @@ final class DeadLetterRoutes {
     private static final List<Field> ALL =
             List.of(Field.of("all:bool", "Select all; required if nothing else selects"));
 
+    private static final Shape<DeadLetter> DETAILS = MessageJson.DEAD_LETTER
+            .named("DeadLetterDetails")
+            .with("message", MessageJson.MESSAGE.type().orNull(), DeadLetter::message);
+
     private DeadLetterRoutes() {}
 
     static void addTo(Operations api) {
         api.read("listDeadLetters", LETTERS, "Lists dead letters by partition, oldest first")
                 .with(FILTER)
-                .returnsPage("DeadLetter", DeadLetterRoutes::list);
+                .returnsPage(MessageJson.DEAD_LETTER, DeadLetterRoutes::list);
         api.read("getDeadLetter", LETTERS + "/{id}", "Shows a dead letter and its message")
                 .with(List.of(TOPIC))
-                .returns("DeadLetterDetails", DeadLetterRoutes::show);
+                .returns(DETAILS, DeadLetterRoutes::show);
         api.change("resendDeadLetters", "POST", LETTERS + "/resend", "Redelivers dead letters to their group")
                 .with(FILTER)
                 .with(ALL)
-                .returns(
-                        "resent:int",
-                        in -> Json.map("resent", in.admin().resendDeadLetters(in.group(), selection(in))));
+                .returns(ResultJson.RESENT, in -> in.admin().resendDeadLetters(in.group(), selection(in)));
         api.change("deleteDeadLetters", "DELETE", LETTERS, "Deletes dead letters")
                 .with(FILTER)
                 .with(ALL)
-                .returns(
-                        "deleted:int",
-                        in -> Json.map("deleted", in.admin().deleteDeadLetters(in.group(), selection(in))));
+                .returns(ResultJson.DELETED_COUNT, in -> in.admin().deleteDeadLetters(in.group(), selection(in)));
     }
 
-    private static Object list(Input in) {
+    private static Page<DeadLetter> list(Input in) {
         DeadLetterPage.Position after = Page.after(
                         in,
                         parts -> new DeadLetterPage.Position(
@@ -58,28 +59,23 @@ final class DeadLetterRoutes {
                 .orElse(null);
         DeadLetterPage page = in.admin().deadLetters(in.group(), filter(in), after, Page.limit(in));
         DeadLetterPage.Position next = page.next();
-        return Page.json(
-                page.letters().stream().map(CliModels::deadLetter).toList(),
+        return new Page<>(
+                page.letters(),
                 next == null
                         ? null
                         : Page.key(next.partition().topic(), next.partition().partition(), next.number()),
                 List.of());
     }
 
-    private static Object show(Input in) {
-        DeadLetterFilter filter = new DeadLetterFilter(in.text("topic"), in.id(), null, null, null, null);
-        DeadLetter letter = in.admin().deadLetters(in.group(), filter, null, 1).letters().stream()
-                .findFirst()
+    private static DeadLetter show(Input in) {
+        return MessageOps.deadLetter(in.admin(), in.group(), in.text("topic"), in.id())
                 .orElseThrow(
                         () -> HttpError.notFound("group " + in.group() + " has no dead letter for message " + in.id()));
-        MessageView message = letter.message();
-        return Output.plus(
-                CliModels.deadLetter(letter), "message", message == null ? null : CliModels.message(message));
     }
 
     private static DeadLetterFilter selection(Input in) {
         DeadLetterFilter filter = filter(in);
-        if (!in.flag("all") && filter.equals(DeadLetterFilter.all())) {
+        if (!MessageOps.isExplicit(filter, in.flag("all"))) {
             throw Input.invalid("all", "must be true, unless a parameter such as 'id' or 'key' selects dead letters");
         }
         return filter;

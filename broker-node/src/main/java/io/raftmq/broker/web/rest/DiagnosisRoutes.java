@@ -2,9 +2,10 @@ package io.raftmq.broker.web.rest;
 
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.NodeStats;
-import io.raftmq.client.cli.CliModels;
+import io.raftmq.client.Diagnosis;
 import io.raftmq.client.doctor.Checks;
 import io.raftmq.client.doctor.NodeFacts;
+import io.raftmq.client.ops.json.ClusterJson;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.meta.model.RouteAnswers;
@@ -23,19 +24,19 @@ final class DiagnosisRoutes {
                         "/cluster/diagnosis",
                         "Checks the cluster and its hosts, and says what to do about each problem")
                 .returns(
-                        "Diagnosis",
+                        ClusterJson.DIAGNOSIS,
                         in -> diagnose(
                                 FigureRoutes.snapshot(stats),
                                 in.admin().describeCluster().metaLeader()));
     }
 
-    private static Object diagnose(ClusterStats stats, int metaLeader) {
+    private static Diagnosis diagnose(ClusterStats stats, int metaLeader) {
         MetadataResponse metadata = RouteAnswers.metadata(
                 stats.image(), List.of(), topic -> true, ErrorCode.UNKNOWN_TOPIC, metaLeader, group -> null);
-        return CliModels.diagnosis(Checks.run(
+        return Checks.run(
                 metadata,
                 stats.nodes().stream().collect(Collectors.toMap(NodeStats::id, DiagnosisRoutes::facts)),
-                stats.timeMs()));
+                stats.timeMs());
     }
 
     private static NodeFacts facts(NodeStats node) {

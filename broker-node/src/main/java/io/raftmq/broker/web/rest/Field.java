@@ -3,9 +3,9 @@ package io.raftmq.broker.web.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * A parameter or a key of a response.
+ * A parameter of a request.
  *
- * @param type in the notation of {@link Schemas}
+ * @param type text, int, bool, id (64 bits), time, duration, size, map (of strings), NewMessage, or [type] for a list
  */
 record Field(String name, String type, boolean required, String description) {
 
@@ -24,9 +24,13 @@ record Field(String name, String type, boolean required, String description) {
         }
     }
 
+    static String itemOf(String listType) {
+        return listType.substring(1, listType.length() - 1);
+    }
+
     private static boolean fits(String type, JsonNode value) {
         if (type.startsWith("[")) {
-            return value.isArray() && value.valueStream().allMatch(item -> fits(Schemas.itemOf(type), item));
+            return value.isArray() && value.valueStream().allMatch(item -> fits(itemOf(type), item));
         }
         return switch (type) {
             case "int", "id", "size" -> value.isIntegralNumber() || value.isTextual();
@@ -39,7 +43,7 @@ record Field(String name, String type, boolean required, String description) {
 
     private static String expected(String type) {
         if (type.startsWith("[")) {
-            return "an array, with each item " + expected(Schemas.itemOf(type));
+            return "an array, with each item " + expected(itemOf(type));
         }
         return switch (type) {
             case "int", "id" -> "a whole number";

@@ -1,5 +1,11 @@
 package io.raftmq.broker.web.rest;
 
+import static io.raftmq.client.ops.json.JsonType.BOOL;
+import static io.raftmq.client.ops.json.JsonType.ID;
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.NUMBER;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+
 import io.raftmq.broker.monitor.stats.Backlog;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.GroupStats;
@@ -10,7 +16,9 @@ import io.raftmq.broker.monitor.stats.TopicStats;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.Shape;
+import io.raftmq.client.ops.json.TopicJson;
+import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.meta.model.Replica;
 import java.util.List;
 import java.util.Optional;
@@ -22,27 +30,76 @@ import org.jspecify.annotations.Nullable;
 /** Lists and lag from the cluster's statistics, which cost one call per node. Only the route's need protects them. */
 final class FigureRoutes {
 
+    private record Lag(String group, List<String> topics, Backlog backlog) {}
+
+    private static final Shape<TopicStats> TOPIC = new Shape<TopicStats>("TopicSummary")
+            .with("name", TEXT, TopicStats::name)
+            .with("partitions", INT, topic -> topic.partitions().size())
+            .with("messages", INT, TopicStats::messages)
+            .with("bytes", INT, TopicStats::bytes)
+            .with("messagesInPerSecond", NUMBER, topic -> topic.rates().messagesIn())
+            .with("messagesOutPerSecond", NUMBER, topic -> topic.rates().messagesOut())
+            .with(
+                    "groups",
+                    TEXT.list(),
+                    topic -> topic.groups().stream()
+                            .map(SubscriptionStats::group)
+                            .toList())
+            .with("lag", INT, topic -> topic.backlog().lag())
+            .with("complete", BOOL, TopicStats::isComplete);
+
+    private static final Shape<GroupStats> GROUP = new Shape<GroupStats>("GroupSummary")
+            .with("group", TEXT, GroupStats::name)
+            .with("mode", TEXT, FigureRoutes::mode)
+            .with("lag", INT, group -> group.backlog().lag())
+            .with("deadLetters", INT, group -> group.backlog().deadLetters())
+            .with("topics", TEXT.list(), FigureRoutes::topics)
+            .with("complete", BOOL, GroupStats::complete);
+
+    private static final Shape<LedPartition> LOG = new Shape<LedPartition>()
+            .with("logStartOffset", ID.orNull(), LedPartition::getLogStartOffset)
+            .with("endOffset", ID.orNull(), LedPartition::getEndOffset)
+            .with("bytes", INT.orNull(), LedPartition::getBytes);
+
+    private static final Shape<PartitionStats> PARTITION = new Shape<PartitionStats>("Partition")
+            .including(TopicJson.PLACEMENT, FigureRoutes::placement)
+            .including(LOG, each -> each.isMissing() ? null : each.report());
+
+    private static final Shape<Backlog> BACKLOG = new Shape<Backlog>()
+            .with("lag", INT, Backlog::lag)
+            .with("active", INT, backlog -> backlog.ready() + backlog.inFlight())
+            .with("ready", INT, Backlog::ready)
+            .with("inFlight", INT, Backlog::inFlight)
+            .with("retrying", INT, Backlog::retrying)
+            .with("fifoWaiting", INT, Backlog::fifoWaiting)
+            .with("deadLetters", INT, Backlog::deadLetters)
+            .with("ageSeconds", NUMBER, Backlog::lagSeconds);
+
+    private static final Shape<Lag> LAG = new Shape<Lag>("Lag")
+            .with("group", TEXT, Lag::group)
+            .with("topics", TEXT.list(), Lag::topics)
+            .including(BACKLOG, Lag::backlog);
+
     private FigureRoutes() {}
 
     static void addTo(Operations api, Supplier<CompletableFuture<ClusterStats>> stats) {
         api.observe("listTopics", "/topics", "Lists the topics with their figures")
-                .returnsPage("TopicSummary", in -> {
+                .returnsPage(TOPIC, in -> {
                     ClusterStats all = snapshot(stats);
-                    return Page.of(in, all.topics(), TopicStats::name, FigureRoutes::topic, missingNodes(all));
+                    return Page.of(in, all.topics(), TopicStats::name, missingNodes(all));
                 });
         api.observe("listGroups", "/groups", "Lists the consumer groups with their lag")
-                .returnsPage("GroupSummary", in -> {
+                .returnsPage(GROUP, in -> {
                     ClusterStats all = snapshot(stats);
-                    return Page.of(in, all.groups(), GroupStats::name, FigureRoutes::group, missingNodes(all));
+                    return Page.of(in, all.groups(), GroupStats::name, missingNodes(all));
                 });
         api.observe("listPartitions", "/partitions", "Lists all partitions with their leaders, replicas and offsets")
-                .returnsPage("Partition", in -> {
+                .returnsPage(PARTITION, in -> {
                     ClusterStats all = snapshot(stats);
                     return Page.of(
                             in,
                             all.partitions().toList(),
                             each -> Page.key(each.topic(), each.partition()),
-                            FigureRoutes::partition,
                             missingNodes(all));
                 });
         api.observe(
@@ -50,7 +107,7 @@ final class FigureRoutes {
                         "/groups/{group}/lag",
                         "Returns a group's lag, or 503 if a partition's figures are missing")
                 .with("topic", "Only this topic; all its retained messages count if the group has not started")
-                .returns("Lag", in -> {
+                .returns(LAG, in -> {
                     ClusterStats all = snapshot(stats);
                     return lag(all, in.group(), in.text("topic"));
                 });
@@ -65,64 +122,30 @@ final class FigureRoutes {
         return stats.missingNodes().stream().map(NodeStats::id).toList();
     }
 
-    private static Object topic(TopicStats topic) {
-        return Json.map(
-                "name", topic.name(),
-                "partitions", topic.partitions().size(),
-                "messages", topic.messages(),
-                "bytes", topic.bytes(),
-                "messagesInPerSecond", topic.rates().messagesIn(),
-                "messagesOutPerSecond", topic.rates().messagesOut(),
-                "groups", topic.groups().stream().map(SubscriptionStats::group).toList(),
-                "lag", topic.backlog().lag(),
-                "complete", topic.isComplete());
-    }
-
-    private static Object group(GroupStats group) {
-        return Json.map(
-                "group", group.name(),
-                "mode",
-                        group.registration()
-                                .map(known -> known.mode().name())
-                                .orElse(GroupDescription.Mode.QUEUE_BOUND.name()),
-                "lag", group.backlog().lag(),
-                "deadLetters", group.backlog().deadLetters(),
-                "topics", topics(group),
-                "complete", group.complete());
+    private static String mode(GroupStats group) {
+        return group.registration().map(known -> known.mode().name()).orElse(GroupDescription.Mode.QUEUE_BOUND.name());
     }
 
     private static List<String> topics(GroupStats group) {
         return group.topics().stream().map(SubscriptionStats::topic).toList();
     }
 
-    private static Object partition(PartitionStats partition) {
-        boolean missing = partition.isMissing();
-        return Json.map(
-                "topic", partition.topic(),
-                "partition", partition.partition(),
-                "leader", partition.leader(),
-                "term",
-                        Math.max(
-                                partition.placement().term(), partition.report().getTerm()),
-                "replicas",
-                        partition.placement().replicas().stream()
-                                .map(Replica::node)
-                                .toList(),
-                "targetReplicas",
-                        partition.placement().targets().stream()
-                                .map(Replica::node)
-                                .toList(),
-                "logStartOffset", missing ? null : partition.report().getLogStartOffset(),
-                "endOffset", missing ? null : partition.report().getEndOffset(),
-                "bytes", missing ? null : partition.report().getBytes());
+    private static TopicJson.Placement placement(PartitionStats partition) {
+        return new TopicJson.Placement(
+                partition.topic(),
+                partition.partition(),
+                partition.leader(),
+                Math.max(partition.placement().term(), partition.report().getTerm()),
+                partition.placement().replicas().stream().map(Replica::node).toList(),
+                partition.placement().targets().stream().map(Replica::node).toList());
     }
 
-    private static Object lag(ClusterStats stats, String name, @Nullable String topic) {
+    private static Lag lag(ClusterStats stats, String name, @Nullable String topic) {
         if (topic != null) {
             SubscriptionStats one = stats.lag(name, topic)
                     .orElseThrow(() -> Output.unknown(FailureCode.UNKNOWN_TOPIC, "topic " + topic));
             requireComplete(one.complete(), stats, name);
-            return lag(name, List.of(topic), one.backlog());
+            return new Lag(name, List.of(topic), one.backlog());
         }
         Optional<GroupStats> found = stats.group(name)
                 .filter(group -> !group.topics().isEmpty()
@@ -135,7 +158,7 @@ final class FigureRoutes {
                 404,
                 FailureCode.UNKNOWN_GROUP.name(),
                 "group " + name + " has no topics yet; add ?topic=TOPIC to count from the earliest message"));
-        return lag(name, topics(group), group.backlog());
+        return new Lag(name, topics(group), group.backlog());
     }
 
     /** An autoscaler would take a partial sum for a reason to scale down. */
@@ -148,19 +171,5 @@ final class FigureRoutes {
                             + " is unknown because a partition has no leader that responds (missing nodes: "
                             + missingNodes(stats) + "); retry later");
         }
-    }
-
-    private static Object lag(String group, List<String> topics, Backlog backlog) {
-        return Json.map(
-                "group", group,
-                "topics", topics,
-                "lag", backlog.lag(),
-                "active", backlog.ready() + backlog.inFlight(),
-                "ready", backlog.ready(),
-                "inFlight", backlog.inFlight(),
-                "retrying", backlog.retrying(),
-                "fifoWaiting", backlog.fifoWaiting(),
-                "deadLetters", backlog.deadLetters(),
-                "ageSeconds", backlog.lagSeconds());
     }
 }

@@ -1,27 +1,25 @@
 package io.raftmq.broker.web.rest;
 
-import io.raftmq.client.Admin;
 import io.raftmq.client.ClaimKey;
-import io.raftmq.client.ClaimResult;
-import io.raftmq.client.ClaimStatus;
 import io.raftmq.client.GroupCopy;
-import io.raftmq.client.GroupSettings;
-import io.raftmq.client.OffsetMove;
-import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicPartition;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.GroupReport;
+import io.raftmq.client.ops.Position;
+import io.raftmq.client.ops.json.GroupJson;
+import io.raftmq.client.ops.json.LedgerJson;
+import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.json.Shape;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
 
 /** Consumer groups, their offsets and their claims. */
 final class GroupRoutes {
 
     static final String GROUP = "/groups/{group}";
 
-    private static final String MOVES = "partitions:[OffsetMove]";
-    private static final String COPIES = "partitions:[GroupCopy]";
+    private static final Shape<Collection<? extends GroupOps.Reset>> MOVES =
+            Shape.of("partitions", GroupJson.OFFSET_MOVE.list());
+    private static final Shape<Collection<? extends GroupCopy>> COPIES = Shape.of("partitions", GroupJson.COPY.list());
     private static final List<Field> RESET = List.of(
             Field.of("!topic", "The topic"),
             Field.of("dryRun:bool", "Return the old and new offsets, and change nothing"));
@@ -33,10 +31,10 @@ final class GroupRoutes {
     static void addTo(Operations api) {
         api.observe("describeGroup", GROUP, "Shows a group's mode, subscriptions, members, offsets and lag")
                 .with("topic", "Only this topic")
-                .returns("Group", in -> CliModels.describeGroup(in.admin(), in.group(), in.text("topic")));
+                .returns(GroupJson.GROUP, in -> GroupReport.read(in.admin(), in.group(), in.text("topic")));
         api.observe("groupLedger", GROUP + "/ledger", "Shows what became of every message of a group's topics")
                 .with("topic", "Only this topic, subscribed or not")
-                .returns("Ledger", in -> CliModels.groupLedger(in.admin(), in.group(), in.text("topic")));
+                .returns(LedgerJson.LEDGER, in -> GroupOps.ledger(in.admin(), in.group(), in.text("topic")));
         api.change(
                         "alterGroup",
                         "PATCH",
@@ -49,30 +47,26 @@ final class GroupRoutes {
                 .with("deadLetterRetention:duration", "How long dead letters are kept, or `none` for no limit")
                 .with("expiredTo", "`NOWHERE` or `DEAD_LETTER`")
                 .returns(
-                        "GroupSettings",
-                        in -> CliModels.groupSettings(in.admin().alterGroup(in.group(), settings(in))));
+                        GroupJson.SETTINGS,
+                        in -> in.admin().alterGroup(in.group(), in.values().groupSettings()));
         api.change("deleteGroup", "DELETE", GROUP, "Deletes a group with its offsets and dead letters")
-                .returns("deleted", in -> {
-                    CliModels.deleteGroup(in.admin(), in.group());
-                    return Json.map("deleted", in.group());
+                .returns(ResultJson.DELETED, in -> {
+                    GroupOps.delete(in.admin(), in.group());
+                    return in.group();
                 });
         addPositions(api);
         api.read("getClaim", GROUP + "/claim", "Shows the idempotency claim on a key")
                 .with(CLAIM)
-                .returns("status token:id leftMs:int", in -> CliModels.claim(claim(in)));
+                .returns(GroupJson.CLAIM, in -> in.request().client().claims().look(claim(in)));
         api.change(
                         "releaseClaim",
                         "DELETE",
                         GROUP + "/claim",
                         "Releases a key, so that its message can be processed again")
                 .with(CLAIM)
-                .returns("released token:id", in -> {
-                    ClaimResult found = claim(in);
-                    if (found.status() != ClaimStatus.FREE) {
-                        in.request().client().claims().release(found.key(), found.token());
-                    }
-                    return Json.map("released", found.key().key(), "token", found.token());
-                });
+                .returns(
+                        GroupJson.RELEASED,
+                        in -> GroupOps.releaseClaim(in.request().client().claims(), claim(in)));
     }
 
     private static void addPositions(Operations api) {
@@ -80,73 +74,31 @@ final class GroupRoutes {
                 .with(RESET)
                 .with("!to", "`earliest`, `latest`, a time, or with `partition` an offset")
                 .with("partition:int", "Only this partition")
-                .returns(MOVES, in -> moves(in, reset(in)));
+                .returns(MOVES, GroupRoutes::reset);
         api.change("skipBacklog", "POST", GROUP + "/skip", "Skips a group's entire backlog in a topic")
                 .with(RESET)
-                .returns(MOVES, in -> moves(in, resetAll(in, StartFrom.latest())));
+                .returns(MOVES, in -> GroupOps.skip(in.admin(), in.group(), in.required("topic"), in.flag("dryRun")));
         api.change("cloneGroup", "POST", GROUP + "/clone", "Creates a group at this group's current position")
                 .with("!name", "The new group")
                 .status(201)
-                .returns(COPIES, in -> copies(in.admin().cloneGroup(in.group(), in.required("name"))));
+                .returns(COPIES, in -> in.admin().cloneGroup(in.group(), in.required("name")));
         api.change("forkGroup", "POST", GROUP + "/fork", "Creates a group at this group's position at a past time")
                 .with("!name", "The new group")
                 .with("!at:time", "A time in the last three days; it is rounded down to the minute")
                 .status(201)
                 .returns(
                         COPIES,
-                        in -> copies(in.admin()
-                                .forkGroup(in.group(), in.required("name"), in.required("at", Input::parseTime))));
+                        in -> in.admin()
+                                .forkGroup(in.group(), in.required("name"), in.required("at", Input::parseTime)));
     }
 
-    private static GroupSettings settings(Input in) {
-        return new GroupSettings(
-                in.optional("retry", CliModels::parseRetryPolicy).orElse(null),
-                in.integer("maxAttempts", 1, Integer.MAX_VALUE),
-                in.choice("whenExhausted", GroupSettings.WhenExhausted.class),
-                in.duration("consumeTimeout"),
-                in.duration("deadLetterRetention"),
-                in.choice("expiredTo", GroupSettings.ExpiredTo.class));
-    }
-
-    private static List<OffsetMove> reset(Input in) {
+    private static List<GroupOps.Reset> reset(Input in) {
         Integer partition = in.integer("partition", 0, 9_999);
-        if (partition == null) {
-            return resetAll(in, in.required("to", Input::parsePosition));
-        }
-        Admin admin = in.admin();
-        TopicPartition at = new TopicPartition(in.required("topic"), partition);
-        if (in.required("to").matches("\\d+")) {
-            long offset = in.count("to");
-            return in.flag("dryRun")
-                    ? List.of(admin.previewReset(in.group(), at, offset))
-                    : apply(in, () -> Map.of(at, admin.resetOffset(in.group(), at, offset)));
-        }
-        StartFrom to = in.required("to", Input::parsePosition);
-        return in.flag("dryRun")
-                ? List.of(admin.previewReset(in.group(), at, to))
-                : apply(in, () -> Map.of(at, admin.resetOffset(in.group(), at, to)));
+        Position to = in.required("to", text -> Position.parse(text, partition, Input::parseTime, "'%s'"));
+        return GroupOps.reset(in.admin(), in.group(), in.required("topic"), to, in.flag("dryRun"));
     }
 
-    private static List<OffsetMove> resetAll(Input in, StartFrom to) {
-        String topic = in.required("topic");
-        return in.flag("dryRun")
-                ? in.admin().previewReset(in.group(), topic, to)
-                : apply(in, () -> in.admin().resetOffset(in.group(), topic, to));
-    }
-
-    private static List<OffsetMove> apply(Input in, Supplier<Map<TopicPartition, Long>> reset) {
-        return CliModels.reset(in.admin(), in.group(), in.required("topic"), reset);
-    }
-
-    private static Object moves(Input in, List<OffsetMove> moves) {
-        return Json.map("partitions", CliModels.moves(moves, in.flag("dryRun")));
-    }
-
-    private static Object copies(List<GroupCopy> copies) {
-        return Json.map("partitions", CliModels.copies(copies));
-    }
-
-    private static ClaimResult claim(Input in) {
-        return in.request().client().claims().look(new ClaimKey(in.required("topic"), in.group(), in.required("key")));
+    private static ClaimKey claim(Input in) {
+        return new ClaimKey(in.required("topic"), in.group(), in.required("key"));
     }
 }

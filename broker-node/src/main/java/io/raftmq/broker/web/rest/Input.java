@@ -2,6 +2,7 @@ package io.raftmq.broker.web.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
@@ -9,8 +10,8 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.ops.Position;
 import io.raftmq.client.wire.text.Durations;
-import io.raftmq.client.wire.text.Sizes;
 import io.raftmq.client.wire.text.Times;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,6 +99,10 @@ final class Input {
         return request.admin();
     }
 
+    AdminParams values() {
+        return new AdminParams(params, this::declared);
+    }
+
     String topic() {
         return request.path("topic");
     }
@@ -164,11 +169,6 @@ final class Input {
         return params.integer(declared(name), min, max, fallback);
     }
 
-    /** Not negative; 0 if absent. */
-    long count(String name) {
-        return params.number(declared(name), 0, Long.MAX_VALUE, 0);
-    }
-
     boolean flag(String name) {
         return params.flag(declared(name));
     }
@@ -178,26 +178,12 @@ final class Input {
         return has(name) ? flag(name) : null;
     }
 
-    <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
-        return has(name) ? params.choice(name, type, type.getEnumConstants()[0]) : null;
-    }
-
-    @Nullable
-    Duration duration(String name) {
-        return optional(name, Durations::parse).orElse(null);
-    }
-
     Duration duration(String name, Duration min, Duration max, Duration fallback) {
         Duration value = optional(name, Durations::parse).orElse(fallback);
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw invalid(name, "must be from " + Durations.format(min) + " to " + Durations.format(max));
         }
         return value;
-    }
-
-    /** A rate in bytes per second; 0 if it is absent or unlimited. */
-    long byteRate(String name) {
-        return Math.max(0, optional(name, Sizes::parse).orElse(0L));
     }
 
     @Nullable
@@ -215,11 +201,7 @@ final class Input {
     }
 
     static StartFrom parsePosition(String text) {
-        return switch (text) {
-            case "earliest" -> StartFrom.earliest();
-            case "latest" -> StartFrom.latest();
-            default -> StartFrom.time(parseTime(text));
-        };
+        return Position.parseStart(text, Input::parseTime);
     }
 
     private String declared(String name) {

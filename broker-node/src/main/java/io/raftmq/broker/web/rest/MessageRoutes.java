@@ -6,14 +6,18 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
-import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.LossAudit;
+import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.LedgerJson;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.json.TraceJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -48,48 +52,43 @@ final class MessageRoutes {
                 .with("from:time", "Stored at or after this time")
                 .with("to:time", "Stored before this time")
                 .with("partition:int", "Only this partition")
-                .returnsPage("Message", in -> routes.scan(() -> query(in)));
+                .returnsPage(MessageJson.MESSAGE, in -> routes.scan(() -> query(in)));
         api.read(
                         "auditTopic",
                         "/topics/{topic}/audit",
                         "Reads a whole topic to check it for lost or duplicated messages")
                 .returns(
-                        "LossAudit",
-                        in -> routes.scan(() ->
-                                CliModels.lossAudit(in.admin().audit(in.topic()).catchUp())));
+                        LedgerJson.LOSS_AUDIT,
+                        in -> routes.scan(
+                                () -> LossAudit.of(in.admin().audit(in.topic()).catchUp(), false)));
         api.read(
                         "getMessageAt",
                         "/topics/{topic}/partitions/{partition}/messages/{offset}",
                         "Shows the message at an offset")
-                .returns("Message", in -> {
+                .returns(MessageJson.MESSAGE, in -> {
                     long offset = in.request().pathNumber("offset", Long.MAX_VALUE);
-                    return CliModels.message(in.admin()
+                    return in.admin()
                             .message(in.partition(), offset)
-                            .orElseThrow(() -> missing(in.partition() + " at offset " + offset)));
+                            .orElseThrow(() -> MessageOps.missing(in.partition() + " at offset " + offset));
                 });
-        api.read("getMessage", MESSAGE, "Shows a message").returns("Message", in -> CliModels.message(message(in)));
+        api.read("getMessage", MESSAGE, "Shows a message").returns(MessageJson.MESSAGE, MessageRoutes::message);
         api.read("getMessageBody", MESSAGE + "/body", "Returns a message's body, byte for byte")
-                .returns(
-                        Operation.BYTES,
-                        in -> WebResponse.download(in.id() + ".bin", message(in).body()));
+                .responds(
+                        null,
+                        in -> CompletableFuture.completedFuture(WebResponse.download(
+                                in.id() + ".bin", message(in).body())));
         api.read("traceMessage", MESSAGE + "/trace", "Shows a message's history and its status in each group")
-                .returns(
-                        "Trace",
-                        in -> CliModels.trace(in.admin()
-                                .trace(in.id())
-                                .filter(trace -> trace.state() != MessageTrace.State.UNKNOWN)
-                                .orElseThrow(() -> missing(in.id()))));
+                .returns(TraceJson.TRACE, in -> MessageOps.trace(in.admin(), in.id()));
         api.change(
                         "redeliver",
                         "POST",
                         MESSAGE + "/redeliver",
                         "Redelivers a message to one group; `offered` is false if it was pending anyway")
                 .with("!group", "The consumer group")
-                .returns(
-                        "offered:bool", in -> Json.map("offered", in.admin().redeliver(in.required("group"), in.id())));
+                .returns(ResultJson.OFFERED, in -> in.admin().redeliver(in.required("group"), in.id()));
     }
 
-    private Object scan(Supplier<Object> work) {
+    private <T> T scan(Supplier<T> work) {
         if (!scans.tryAcquire()) {
             throw new HttpError(
                     503,
@@ -103,7 +102,7 @@ final class MessageRoutes {
         }
     }
 
-    private static Object query(Input in) {
+    private static Page<MessageView> query(Input in) {
         MessageQuery query = new MessageQuery(
                 in.topic(),
                 -1,
@@ -142,16 +141,11 @@ final class MessageRoutes {
         return in.admin().find(rest).filter(message -> after.precedes(message.id()));
     }
 
-    private static Object page(List<MessageView> found, int count) {
-        return Page.first(found, count, last -> Page.key(last.id(), last.storeTime()), CliModels::message, List.of());
+    private static Page<MessageView> page(List<MessageView> found, int count) {
+        return Page.first(found, count, last -> Page.key(last.id(), last.storeTime()), List.of());
     }
 
     private static MessageView message(Input in) {
-        return in.admin().message(in.id()).orElseThrow(() -> missing(in.id()));
-    }
-
-    private static HttpError missing(Object place) {
-        return Output.unknown(
-                FailureCode.OFFSET_OUT_OF_RANGE, "message " + place + ": it never existed or is past retention");
+        return MessageOps.existing(in.admin(), in.id());
     }
 }

@@ -3,6 +3,7 @@ package io.raftmq.broker.web.rest;
 import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.broker.web.http.WebResponse;
+import io.raftmq.client.ops.json.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,17 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** One route with its parameters and response. Mutable until it is registered. */
 final class Operation {
 
-    /** Returns a value for {@link Output#json}, a {@link WebResponse}, or a future of either. */
     @FunctionalInterface
-    interface Handler {
-        Object handle(Input in) throws Exception;
+    interface Handler<T> {
+        T handle(Input in) throws Exception;
     }
 
-    /** The response type of an operation that returns a message's body. */
-    static final String BYTES = "Bytes";
-
     /** Futures complete on threads of the client library, which must not encode large responses. */
-    static final Executor ENCODER = ForkJoinPool.commonPool()::execute;
+    private static final Executor ENCODER = ForkJoinPool.commonPool()::execute;
 
     private final String name;
     private final String method;
@@ -34,8 +31,8 @@ final class Operation {
     private final List<Field> parameters = new ArrayList<>();
     private List<Integer> statuses = List.of(200);
     private boolean rawBody;
-    private String response = "";
-    private @Nullable Handler handler;
+    private @Nullable Shape<?> response;
+    private @Nullable Handler<CompletableFuture<WebResponse>> handler;
 
     Operation(String name, String method, String path, Need need, String summary) {
         this.name = name;
@@ -67,26 +64,28 @@ final class Operation {
         return this;
     }
 
-    /** @param type a type or a list of keys, in the notation of {@link Schemas} */
-    void returns(String type, Handler with) {
-        response = type;
+    <T> void returns(Shape<T> shape, Handler<T> with) {
+        responds(shape, in -> CompletableFuture.completedFuture(Output.json(statuses.get(0), shape, with.handle(in))));
+    }
+
+    <T> void returnsLater(Shape<T> shape, Handler<CompletableFuture<T>> with) {
+        responds(
+                shape,
+                in -> with.handle(in).thenApplyAsync(value -> Output.json(statuses.get(0), shape, value), ENCODER));
+    }
+
+    <T> void returnsPage(Shape<T> item, Handler<Page<T>> with) {
+        with(Page.PARAMETERS).returns(Page.shape(item), with);
+    }
+
+    /** For a handler that chooses its status, or that returns bytes, which have no shape. */
+    void responds(@Nullable Shape<?> shape, Handler<CompletableFuture<WebResponse>> with) {
+        response = shape;
         handler = with;
     }
 
-    /** For a handler that returns a {@link Page}. */
-    void returnsPage(String itemType, Handler with) {
-        with(Page.PARAMETERS).returns("items:[" + itemType + "] next:text? missingNodes:[int]", with);
-    }
-
     CompletableFuture<WebResponse> handle(WebRequest request) throws Exception {
-        Object result = Objects.requireNonNull(handler).handle(Input.of(request, this));
-        return result instanceof CompletableFuture<?> pending
-                ? pending.thenApplyAsync(this::respond, ENCODER)
-                : CompletableFuture.completedFuture(respond(result));
-    }
-
-    private WebResponse respond(Object result) {
-        return result instanceof WebResponse ready ? ready : Output.json(result).withStatus(statuses.get(0));
+        return Objects.requireNonNull(handler).handle(Input.of(request, this));
     }
 
     boolean hasJsonBody() {
@@ -125,7 +124,8 @@ final class Operation {
         return statuses;
     }
 
-    String response() {
+    @Nullable
+    Shape<?> response() {
         return response;
     }
 }

@@ -1,6 +1,9 @@
 package io.raftmq.broker.web.rest;
 
-import io.raftmq.client.cli.support.Json;
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+
+import io.raftmq.client.ops.json.Shape;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.Base64;
@@ -16,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Paging. A cursor names the last item returned, so items that come and go between requests do not shift the next page. */
-final class Page {
+record Page<T>(List<T> items, @Nullable String lastKey, Collection<Integer> missingNodes) {
 
     static final List<Field> PARAMETERS = List.of(
             Field.of("limit:int", "The page size, 1 to 1,000; default 100"),
@@ -24,7 +27,12 @@ final class Page {
 
     private static final String SEPARATOR = " ";
 
-    private Page() {}
+    static <T> Shape<Page<T>> shape(Shape<T> item) {
+        return new Shape<Page<T>>()
+                .with("items", item.list(), Page::items)
+                .with("next", TEXT.orNull(), Page::next)
+                .with("missingNodes", INT.list(), Page::missingNodes);
+    }
 
     static int limit(Input in) {
         return in.integer("limit", 1, 1_000, 100);
@@ -56,37 +64,28 @@ final class Page {
     }
 
     /** One page of a complete list, in the order of its unique keys. */
-    static <T> Object of(
-            Input in,
-            List<T> all,
-            Function<T, String> key,
-            Function<T, Object> json,
-            Collection<Integer> missingNodes) {
+    static <T> Page<T> of(Input in, List<T> all, Function<T, String> key, Collection<Integer> missingNodes) {
+
         NavigableMap<String, T> sorted = new TreeMap<>();
         all.forEach(item -> sorted.put(key.apply(item), item));
         List<T> rest = sorted.tailMap(afterKey(in), false).values().stream()
                 .limit(limit(in) + 1L)
                 .toList();
-        return first(rest, limit(in), key, json, missingNodes);
+        return first(rest, limit(in), key, missingNodes);
     }
 
     /** The first {@code count} of the items that follow the cursor; any further item shows that there is a next page. */
-    static <T> Object first(
-            List<T> rest,
-            int count,
-            Function<T, String> key,
-            Function<T, Object> json,
-            Collection<Integer> missingNodes) {
-        return json(
-                rest.stream().limit(count).map(json).toList(),
+    static <T> Page<T> first(List<T> rest, int count, Function<T, String> key, Collection<Integer> missingNodes) {
+
+        return new Page<>(
+                rest.stream().limit(count).toList(),
                 rest.size() > count ? key.apply(rest.get(count - 1)) : null,
                 missingNodes);
     }
 
-    static Object json(Object items, @Nullable String lastKey, Collection<Integer> missingNodes) {
-        String next = lastKey == null
+    private @Nullable String next() {
+        return lastKey == null
                 ? null
                 : Base64.getUrlEncoder().withoutPadding().encodeToString(lastKey.getBytes(StandardCharsets.UTF_8));
-        return Json.map("items", items, "next", next, "missingNodes", missingNodes);
     }
 }

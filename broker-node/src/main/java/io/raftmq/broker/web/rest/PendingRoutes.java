@@ -6,8 +6,9 @@ import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,28 +28,25 @@ final class PendingRoutes {
                         "/topics/{topic}/timers",
                         "Lists pending delayed messages by partition, earliest due first")
                 .with("partition:int", "Only this partition")
-                .returnsPage("Timer", PendingRoutes::timers);
+                .returnsPage(MessageJson.TIMER, PendingRoutes::timers);
         api.change("cancelTimer", "DELETE", "/timers/{id}", "Cancels a delayed message")
-                .returns("cancelled", in -> {
-                    if (!in.admin().cancelTimer(in.id())) {
-                        throw HttpError.notFound(
-                                "there is no timer " + in.id() + ": it was already delivered, or never existed");
-                    }
-                    return Json.map("cancelled", in.id());
+                .returns(ResultJson.CANCELLED, in -> {
+                    MessageOps.cancelTimer(in.admin(), in.id(), HttpError::notFound);
+                    return in.id();
                 });
         api.observe(
                         "listTransactions",
                         "/topics/{topic}/transactions",
                         "Lists open transactions by partition, oldest first")
                 .with("group", "Only this producer group")
-                .returnsPage("Transaction", PendingRoutes::transactions);
+                .returnsPage(MessageJson.TRANSACTION, PendingRoutes::transactions);
         api.change(
                         "resolveTransaction",
                         "POST",
                         "/transactions/{id}/resolve",
                         "Commits or rolls back a transaction; this cannot be undone")
                 .with("!decision", "`COMMIT` or `ROLLBACK`")
-                .returns("id decision", in -> {
+                .returns(MessageJson.RESOLVED, in -> {
                     TransactionDecision decision =
                             switch (in.required("decision").toUpperCase(Locale.ROOT)) {
                                 case "COMMIT" -> TransactionDecision.COMMIT;
@@ -56,11 +54,11 @@ final class PendingRoutes {
                                 default -> throw Input.invalid("decision", "must be COMMIT or ROLLBACK");
                             };
                     in.admin().resolveTransaction(in.id(), decision);
-                    return Json.map("id", in.id(), "decision", decision);
+                    return new MessageJson.Resolved(in.id().toString(), decision);
                 });
     }
 
-    private static Object timers(Input in) {
+    private static Page<PendingTimer> timers(Input in) {
         PendingTimer after = Page.after(
                         in,
                         parts -> new PendingTimer(
@@ -71,22 +69,14 @@ final class PendingRoutes {
         List<PendingTimer> found = new ArrayList<>();
         for (int partition : TopicRoutes.partitions(in, first)) {
             PendingTimer last = partition == first ? after : null;
-            while (found.size() <= limit) {
-                int wanted = Math.min(1_000, limit + 1 - found.size());
-                List<PendingTimer> page = in.admin().timers(new TopicPartition(in.topic(), partition), last, wanted);
-                found.addAll(page);
-                if (page.size() < wanted) {
-                    break;
-                }
-                last = page.get(wanted - 1);
-            }
+            TopicPartition at = new TopicPartition(in.topic(), partition);
+            found.addAll(MessageOps.timers(in.admin(), at, last, limit + 1 - found.size()));
         }
-        return Page.first(
-                found, limit, timer -> Page.key(timer.messageId(), timer.deliverAt()), CliModels::timer, List.of());
+        return Page.first(found, limit, timer -> Page.key(timer.messageId(), timer.deliverAt()), List.of());
     }
 
     /** The client lists only from the start, so this reads ever longer prefixes until one holds the page. */
-    private static Object transactions(Input in) {
+    private static Page<OpenTransaction> transactions(Input in) {
         String group = Objects.requireNonNullElse(in.text("group"), "");
         String after = Page.afterKey(in);
         int limit = Page.limit(in);
@@ -95,7 +85,7 @@ final class PendingRoutes {
             List<OpenTransaction> rest =
                     all.stream().filter(each -> key(each).compareTo(after) > 0).toList();
             if (rest.size() > limit || all.size() < most) {
-                return Page.first(rest, limit, PendingRoutes::key, CliModels::transaction, List.of());
+                return Page.first(rest, limit, PendingRoutes::key, List.of());
             } else if (most == MAX_TRANSACTIONS) {
                 throw Input.invalid(
                         "after", "is past the first " + MAX_TRANSACTIONS + " open transactions; select a 'group'");

@@ -1,8 +1,8 @@
 package io.raftmq.broker.web.rest;
 
 import io.raftmq.client.Quota;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.AccessJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,13 +16,10 @@ final class QuotaRoutes {
     static void addTo(Operations api) {
         api.observe("listQuotas", "/quotas", "Lists the quotas")
                 .returnsPage(
-                        "Quota",
+                        AccessJson.QUOTA,
                         in -> Page.of(
-                                in,
-                                in.admin().listQuotas(),
-                                quota -> Page.key(quota.kind(), quota.name()),
-                                CliModels::quota,
-                                List.of()));
+                                in, in.admin().listQuotas(), quota -> Page.key(quota.kind(), quota.name()), List.of()));
+
         api.change(
                         "setQuota",
                         "PUT",
@@ -32,20 +29,14 @@ final class QuotaRoutes {
                 .with("sendBytes:size", "Bytes sent per second")
                 .with("receiveMessages:int", "Messages received per second")
                 .with("receiveBytes:size", "Bytes received per second")
-                .returns("Quota", in -> {
-                    Quota quota = new Quota(
-                            kind(in),
-                            in.request().path("name"),
-                            in.count("sendMessages"),
-                            in.byteRate("sendBytes"),
-                            in.count("receiveMessages"),
-                            in.byteRate("receiveBytes"));
+                .returns(AccessJson.QUOTA, in -> {
+                    Quota quota = in.values().quota(kind(in), in.request().path("name"));
                     in.admin().setQuota(quota);
-                    return CliModels.quota(quota);
+                    return quota;
                 });
-        api.change("deleteQuota", "DELETE", QUOTA, "Deletes a quota").returns("deleted", in -> {
+        api.change("deleteQuota", "DELETE", QUOTA, "Deletes a quota").returns(ResultJson.DELETED, in -> {
             in.admin().deleteQuota(kind(in), in.request().path("name"));
-            return Json.map("deleted", in.request().path("name"));
+            return in.request().path("name");
         });
     }
 

@@ -1,18 +1,24 @@
 package io.raftmq.broker.web.rest;
 
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+
 import io.raftmq.broker.web.inprocess.Receipt;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
+import io.raftmq.client.MessageView;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.TopicOps;
+import io.raftmq.client.ops.json.MessageJson;
+import io.raftmq.client.ops.json.Shape;
 import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 /** Receiving under leases, with long polling. */
 final class ReceiveRoutes {
@@ -22,6 +28,12 @@ final class ReceiveRoutes {
     private static final List<Field> RECEIPT = List.of(Field.of("!receipt", "The receipt that came with the message"));
     private static final List<Field> LEASE =
             List.of(Field.of("lease:duration", "The lease duration from now, 1s to 12h; default 30s"));
+
+    private static final Shape<MessageView> DELIVERY =
+            MessageJson.MESSAGE.named("Delivery").with("receipt", TEXT, Receipt::of);
+
+    private static final Shape<List<MessageView>> RECEIVED =
+            new Shape<List<MessageView>>().with("messages", DELIVERY.list(), messages -> messages);
 
     private ReceiveRoutes() {}
 
@@ -38,14 +50,14 @@ final class ReceiveRoutes {
                 .with("max:int", "The maximum number of messages, 1 to 1,000; default 1")
                 .with("wait:duration", "How long to wait for a message, up to 1m; default 5s")
                 .with(LEASE)
-                .returns("messages:[Delivery]", ReceiveRoutes::receive);
+                .returnsLater(RECEIVED, ReceiveRoutes::receive);
         api.change(
                         "ack",
                         "POST",
                         GroupRoutes.GROUP + "/ack",
                         "Acknowledges messages; all are attempted, and a failure is reported")
                 .with("!receipts:[text]", "1 to 1,000 receipts")
-                .returns("acked:int", ReceiveRoutes::ack);
+                .returnsLater(Shape.of("acked", INT), ReceiveRoutes::ack);
         api.change(
                         "retry",
                         "POST",
@@ -53,8 +65,8 @@ final class ReceiveRoutes {
                         "Fails this attempt, so that the message is redelivered")
                 .with(RECEIPT)
                 .with("delay:duration", "Up to 12h; default: the group's retry backoff")
-                .returns(
-                        "retried:int",
+                .returnsLater(
+                        Shape.of("retried", INT),
                         in -> in.request()
                                 .client()
                                 .retry(
@@ -63,7 +75,7 @@ final class ReceiveRoutes {
                                         in.has("delay")
                                                 ? in.duration("delay", Duration.ZERO, MAX_LEASE, Duration.ZERO)
                                                 : null)
-                                .thenApply(done -> Json.map("retried", 1)));
+                                .thenApply(done -> 1));
         api.change(
                         "renew",
                         "POST",
@@ -71,24 +83,24 @@ final class ReceiveRoutes {
                         "Extends a lease, and returns the receipt to use from now on")
                 .with(RECEIPT)
                 .with(LEASE)
-                .returns(
-                        "receipt",
+                .returnsLater(
+                        Shape.of("receipt", TEXT),
                         in -> in.request()
                                 .client()
                                 .renew(in.group(), receipt(in), lease(in))
-                                .thenApply(next -> Json.map("receipt", next)));
+                                .thenApply(Object::toString));
         api.change("reject", "POST", GroupRoutes.GROUP + "/reject", "Moves a message to the group's dead letters")
                 .with(RECEIPT)
                 .with("note", "A description of the problem, at most 1 KiB")
-                .returns(
-                        "rejected:int",
+                .returnsLater(
+                        Shape.of("rejected", INT),
                         in -> in.request()
                                 .client()
                                 .reject(in.group(), receipt(in), note(in))
-                                .thenApply(done -> Json.map("rejected", 1)));
+                                .thenApply(done -> 1));
     }
 
-    private static Object receive(Input in) {
+    private static CompletableFuture<List<MessageView>> receive(Input in) {
         Map<String, String> subscriptions = in.map("subscriptions");
         if (in.has("topic") != subscriptions.isEmpty() || (in.has("filter") && !in.has("topic"))) {
             throw Input.invalid("topic", "with an optional 'filter', or else 'subscriptions', is required");
@@ -106,23 +118,13 @@ final class ReceiveRoutes {
         SimpleConsumerOptions member = options.build();
         (in.has("topic") ? List.of(in.required("topic")) : subscriptions.keySet())
                 .forEach(name -> requireKnown(in, name));
-        return in.request()
-                .client()
-                .receive(member, max, lease, wait)
-                .thenApplyAsync(
-                        messages -> Json.map(
-                                "messages",
-                                messages.stream()
-                                        .map(message ->
-                                                Output.plus(CliModels.message(message), "receipt", Receipt.of(message)))
-                                        .toList()),
-                        Operation.ENCODER);
+        return in.request().client().receive(member, max, lease, wait);
     }
 
     /** A receive sets the group's subscriptions, so a misspelled name must not get that far. */
     private static void requireKnown(Input in, String name) {
         if (!SystemTopic.DLQ.matches(name)) {
-            TopicRoutes.existing(in, name);
+            TopicOps.existing(in.admin(), name);
         } else {
             String owner = SystemTopic.DLQ.group(name);
             if (in.admin().describeGroup(owner).isEmpty()) {
@@ -131,7 +133,7 @@ final class ReceiveRoutes {
         }
     }
 
-    private static Object ack(Input in) {
+    private static CompletableFuture<Number> ack(Input in) {
         List<String> texts = in.all("receipts");
         if (texts.size() > MAX_MESSAGES) {
             throw Input.invalid("receipts", "may hold at most " + MAX_MESSAGES + " receipts");
@@ -145,7 +147,7 @@ final class ReceiveRoutes {
         return in.request()
                 .client()
                 .ack(in.group(), receipts.toArray(Receipt[]::new))
-                .thenApply(done -> Json.map("acked", receipts.size()));
+                .thenApply(done -> receipts.size());
     }
 
     private static Receipt receipt(Input in) {

@@ -1,11 +1,17 @@
 package io.raftmq.broker.web.rest;
 
+import static io.raftmq.client.ops.json.JsonType.BOOL;
+import static io.raftmq.client.ops.json.JsonType.ID;
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+import static io.raftmq.client.ops.json.JsonType.TIME;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.WebResponse;
 import io.raftmq.client.Message;
 import io.raftmq.client.SendReceipt;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.Shape;
 import io.raftmq.client.wire.text.Durations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,18 +54,34 @@ final class SendRoutes {
     private record Outcome(
             @Nullable SendReceipt receipt, @Nullable HttpError error) {}
 
+    private static final Shape<SendReceipt> SENT = new Shape<SendReceipt>("Sent")
+            .with("id", TEXT, SendReceipt::messageId)
+            .with("topic", TEXT, SendReceipt::topic)
+            .with("partition", INT, SendReceipt::partition)
+            .with("offset", ID, SendReceipt::offset)
+            .with("storeTime", TIME, SendReceipt::storeTime)
+            .with("duplicate", BOOL, SendReceipt::duplicate);
+
+    private static final Shape<Outcome> RESULT = new Shape<Outcome>("SendResult")
+            .optional("sent", SENT.type(), Outcome::receipt)
+            .optional("error", Output.FAILURE.type(), Outcome::error);
+
+    private static final Shape<List<Outcome>> RESULTS = new Shape<List<Outcome>>()
+            .with("failed", INT, all -> errors(all).size())
+            .with("results", RESULT.list(), all -> all);
+
     private SendRoutes() {}
 
     static void addTo(Operations api) {
         api.change("send", "POST", MESSAGES, "Sends a message")
                 .with(MESSAGE)
-                .returns("Sent", in -> send(in, fromJson(in)).thenApply(SendRoutes::json));
+                .returnsLater(SENT, in -> send(in, fromJson(in)));
         api.change("sendRaw", "POST", MESSAGES + "/raw", "Sends the request's body as a message")
                 .withRawBody()
                 .with("key:[text]", "A key to find the message by; repeatable")
                 .with("property:[text]", "NAME=VALUE; repeatable")
                 .with(OPTIONS)
-                .returns("Sent", in -> send(in, fromRaw(in)).thenApply(SendRoutes::json));
+                .returnsLater(SENT, in -> send(in, fromRaw(in)));
         api.change(
                         "sendBatch",
                         "POST",
@@ -67,14 +89,14 @@ final class SendRoutes {
                         "Sends several messages; not atomic, so 207 reports that some failed")
                 .with("!messages:[NewMessage]", "1 to 1,000 messages")
                 .status(200, 207)
-                .returns("failed:int results:[SendResult]", SendRoutes::sendBatch);
+                .responds(RESULTS, SendRoutes::sendBatch);
     }
 
     private static CompletableFuture<SendReceipt> send(Input in, Message message) {
         return in.request().client().send(message);
     }
 
-    private static Object sendBatch(Input in) {
+    private static CompletableFuture<WebResponse> sendBatch(Input in) {
         List<CompletableFuture<Outcome>> sends = batch(in).stream()
                 .map(message -> CompletableFuture.completedFuture(message)
                         .thenCompose(same -> send(in, same))
@@ -103,32 +125,15 @@ final class SendRoutes {
     }
 
     private static WebResponse results(List<Outcome> outcomes) {
-        List<HttpError> errors =
-                outcomes.stream().map(Outcome::error).filter(Objects::nonNull).toList();
+        List<HttpError> errors = errors(outcomes);
         if (errors.size() == outcomes.size() && errors.stream().noneMatch(HttpError::outcomeUnknown)) {
             throw errors.get(0);
         }
-        return Output.json(Json.map(
-                        "failed",
-                        errors.size(),
-                        "results",
-                        outcomes.stream().map(SendRoutes::result).toList()))
-                .withStatus(errors.isEmpty() ? 200 : 207);
+        return Output.json(errors.isEmpty() ? 200 : 207, RESULTS, outcomes);
     }
 
-    private static Object result(Outcome outcome) {
-        HttpError error = outcome.error();
-        return error == null
-                ? Json.map("sent", json(Objects.requireNonNull(outcome.receipt())))
-                : Json.map(
-                        "error",
-                        Json.map(
-                                "code",
-                                error.code(),
-                                "message",
-                                error.message(),
-                                "outcomeUnknown",
-                                error.outcomeUnknown()));
+    private static List<HttpError> errors(List<Outcome> outcomes) {
+        return outcomes.stream().map(Outcome::error).filter(Objects::nonNull).toList();
     }
 
     private static Message fromJson(Input in) {
@@ -180,15 +185,5 @@ final class SendRoutes {
                 Map.entry("delayLevel", text -> message.delayLevel(in.integer("delayLevel", 0, Integer.MAX_VALUE, 0))));
         setters.forEach(in::optional);
         return message;
-    }
-
-    private static Object json(SendReceipt receipt) {
-        return Json.map(
-                "id", receipt.messageId(),
-                "topic", receipt.topic(),
-                "partition", receipt.partition(),
-                "offset", receipt.offset(),
-                "storeTime", receipt.storeTime(),
-                "duplicate", receipt.duplicate());
     }
 }

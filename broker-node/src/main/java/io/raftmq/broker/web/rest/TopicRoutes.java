@@ -1,26 +1,26 @@
 package io.raftmq.broker.web.rest;
 
-import io.raftmq.client.DiskFullPolicy;
-import io.raftmq.client.FailureCode;
-import io.raftmq.client.FlushMode;
+import static io.raftmq.client.ops.json.JsonType.INT;
+
+import io.raftmq.broker.web.http.WebResponse;
 import io.raftmq.client.PartitionUsage;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
-import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.client.ops.TopicOps;
+import io.raftmq.client.ops.UsageTotals;
+import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.json.Shape;
+import io.raftmq.client.ops.json.TopicJson;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Topics and their partitions. */
 final class TopicRoutes {
 
     private static final String TOPIC = "/topics/{topic}";
     private static final String PARTITION = TOPIC + "/partitions/{partition}";
-    private static final String MOVE = "topic partition:int to:[int]";
     private static final List<Field> SETTINGS = List.of(
             Field.of("retention:duration", "How long messages are kept, or `none` for no limit"),
             Field.of("retentionBytes:size", "The size retained per partition, or `none` for no limit"),
@@ -30,6 +30,19 @@ final class TopicRoutes {
             Field.of(
                     "diskFullPolicy",
                     "`DELETE` unconsumed messages or `REFUSE` sends when disks fill up; `DEFAULT` follows the cluster"));
+
+    private record Details(TopicDescription topic, PartitionUsage.Report usage) {}
+
+    private static final Shape<Details> DETAILS = new Shape<Details>("TopicDetails")
+            .including(TopicJson.TOPIC, Details::topic)
+            .including(
+                    TopicJson.USAGE, details -> new UsageTotals(details.usage().partitions()))
+            .with(
+                    "missingPartitions",
+                    INT.list(),
+                    details -> details.usage().unavailable().stream()
+                            .map(TopicPartition::partition)
+                            .toList());
 
     private TopicRoutes() {}
 
@@ -45,18 +58,18 @@ final class TopicRoutes {
                 .with(SETTINGS)
                 .with("ifNotExists:bool", "Return 200 if the topic exists, even with other settings")
                 .status(201, 200)
-                .returns("Topic", TopicRoutes::create);
+                .responds(TopicJson.TOPIC, in -> CompletableFuture.completedFuture(create(in)));
         api.observe("describeTopic", TOPIC, "Shows a topic's settings, partitions, offsets and groups")
-                .returns("TopicDetails", TopicRoutes::describe);
+                .returns(DETAILS, TopicRoutes::describe);
         api.change("alterTopic", "PATCH", TOPIC, "Changes the given settings, or adds partitions")
                 .with("partitions:int", "The new partition count; it can only increase")
                 .with("replicationFactor:int", "The partitions follow in the background; lowering it erases replicas")
                 .with(SETTINGS)
-                .returns("Topic", TopicRoutes::alter);
+                .returns(TopicJson.TOPIC, TopicRoutes::alter);
         api.change("deleteTopic", "DELETE", TOPIC, "Deletes a topic with all its messages")
-                .returns("deleted", in -> {
+                .returns(ResultJson.DELETED, in -> {
                     in.admin().deleteTopic(in.topic());
-                    return Json.map("deleted", in.topic());
+                    return in.topic();
                 });
         addPartitions(api);
     }
@@ -65,87 +78,55 @@ final class TopicRoutes {
         api.change("movePartition", "POST", PARTITION + "/move", "Starts moving a partition's replicas")
                 .with("!to:[int]", "The node ids of the complete new replica set")
                 .status(202)
-                .returns(MOVE, in -> {
+                .returns(TopicJson.MOVE, in -> {
                     List<Integer> nodes =
                             in.all("to").stream().map(TopicRoutes::nodeId).toList();
                     in.admin().movePartition(in.partition(), nodes);
-                    return partition(in, "to", nodes);
+                    return new TopicJson.Move(in.partition(), nodes);
                 });
         api.change("cancelMove", "DELETE", PARTITION + "/move", "Cancels a move in progress")
-                .returns(MOVE, in -> {
+                .returns(TopicJson.MOVE, in -> {
                     in.admin().cancelMove(in.partition());
-                    return partition(in, "to", List.of());
+                    return new TopicJson.Move(in.partition(), List.of());
                 });
         api.change("transferLeader", "POST", PARTITION + "/leader", "Transfers a partition's leadership")
                 .with("!to:int", "The id of a node that holds a replica")
                 .status(202)
-                .returns("topic partition:int leader:int", in -> {
+                .returns(TopicJson.TRANSFER, in -> {
                     int node = nodeId(in.required("to"));
                     in.admin().transferLeader(in.partition(), node);
-                    return partition(in, "leader", node);
+                    return new TopicJson.Transfer(in.partition(), node);
                 });
-    }
-
-    static TopicDescription existing(Input in, String name) {
-        return in.admin()
-                .describeTopic(name)
-                .orElseThrow(() -> Output.unknown(FailureCode.UNKNOWN_TOPIC, "topic " + name));
     }
 
     /** The numbers of the partitions from {@code first} on, or just the one that the parameter "partition" names. */
     static int[] partitions(Input in, int first) {
-        int count = existing(in, in.topic()).partitions().size();
+        int count = TopicOps.existing(in.admin(), in.topic()).partitions().size();
         int only = in.integer("partition", 0, count - 1, -1);
         return IntStream.range(first, count)
                 .filter(partition -> only < 0 || partition == only)
                 .toArray();
     }
 
-    private static Object create(Input in) {
+    private static WebResponse create(Input in) {
         String name = in.required("name");
-        TopicSettings settings = settings(in, in.integer("replicationFactor", 1, Integer.MAX_VALUE));
-        try {
-            return CliModels.topic(in.admin().createTopic(name, in.integer("partitions", 1, 10_000, 4), settings));
-        } catch (RaftMqException e) {
-            if (e.code() != FailureCode.TOPIC_EXISTS || !in.flag("ifNotExists")) {
-                throw e;
-            }
-            return Output.json(CliModels.topic(existing(in, name)));
-        }
+        TopicSettings settings = in.values().topicSettings(in.values().positive("replicationFactor"));
+        int partitions = in.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
+        return TopicOps.create(in.admin(), name, partitions, settings, in.flag("ifNotExists"))
+                .map(created -> Output.json(201, TopicJson.TOPIC, created))
+                .orElseGet(() -> Output.json(200, TopicJson.TOPIC, TopicOps.existing(in.admin(), name)));
     }
 
-    private static Object alter(Input in) {
+    private static TopicDescription alter(Input in) {
         int partitions = in.integer("partitions", 1, 10_000, 0);
-        TopicSettings settings = settings(in, null);
-        Integer replicas = in.integer("replicationFactor", 1, Integer.MAX_VALUE);
-        TopicDescription altered = in.admin().alterTopic(in.topic(), partitions, settings);
-        if (replicas == null) {
-            return CliModels.topic(altered);
-        }
-        // Last, because it may erase replicas: that must not happen if another part of the request is refused.
-        in.admin().setReplicationFactor(in.topic(), replicas);
-        return CliModels.topic(existing(in, in.topic()));
+        TopicSettings settings = in.values().topicSettings(null);
+        Integer replicas = in.values().positive("replicationFactor");
+        return TopicOps.alter(in.admin(), in.topic(), partitions, settings, replicas);
     }
 
-    private static Object describe(Input in) {
-        TopicDescription topic = existing(in, in.topic());
-        PartitionUsage.Report usage = in.admin().usage(List.of(topic.name()));
-        return Output.plus(
-                CliModels.topic(topic, usage.partitions()),
-                "missingPartitions",
-                usage.unavailable().stream().map(TopicPartition::partition).toList());
-    }
-
-    private static TopicSettings settings(Input in, @Nullable Integer replicas) {
-        return new TopicSettings(
-                replicas,
-                in.duration("retention"),
-                in.optional("retentionBytes", CliModels::parseRetentionBytes).orElse(null),
-                in.choice("flush", FlushMode.class),
-                in.optional("maxMessageBytes", text -> Math.toIntExact(Sizes.parse(text)))
-                        .orElse(null),
-                in.duration("dedupeWindow"),
-                in.choice("diskFullPolicy", DiskFullPolicy.class));
+    private static Details describe(Input in) {
+        TopicDescription topic = TopicOps.existing(in.admin(), in.topic());
+        return new Details(topic, in.admin().usage(List.of(topic.name())));
     }
 
     private static int nodeId(String text) {
@@ -153,9 +134,5 @@ final class TopicRoutes {
             throw Input.invalid("to", "must hold node ids");
         }
         return Integer.parseInt(text);
-    }
-
-    private static Object partition(Input in, String key, Object value) {
-        return Json.map("topic", in.topic(), "partition", in.partition().partition(), key, value);
     }
 }

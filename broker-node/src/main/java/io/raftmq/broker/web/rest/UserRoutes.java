@@ -1,10 +1,10 @@
 package io.raftmq.broker.web.rest;
 
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
-import io.raftmq.client.cli.CliModels;
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.UserOps;
+import io.raftmq.client.ops.json.AccessJson;
+import io.raftmq.client.ops.json.ResultJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +24,15 @@ final class UserRoutes {
 
     static void addTo(Operations api) {
         api.observe("listUsers", "/users", "Lists the users")
-                .returnsPage("User", in -> Page.of(in, in.admin().listUsers(), User::name, CliModels::user, List.of()));
+                .returnsPage(AccessJson.USER, in -> Page.of(in, in.admin().listUsers(), User::name, List.of()));
         api.observe("describeUser", USER, "Shows a user's permissions")
-                .returns(
-                        "User",
-                        in -> CliModels.user(in.admin().listUsers().stream()
-                                .filter(user -> user.name().equals(name(in)))
-                                .findFirst()
-                                .orElseThrow(() -> Output.unknown(FailureCode.UNKNOWN_USER, "user " + name(in)))));
+                .returns(AccessJson.USER, in -> UserOps.existing(in.admin(), name(in)));
         api.change("createUser", "POST", "/users", "Creates a user")
                 .with("!name", "The user's name")
                 .with("!password", "The password")
                 .with(RIGHTS)
                 .status(201)
-                .returns("User", in -> CliModels.user(create(in)));
+                .returns(AccessJson.USER, UserRoutes::create);
         api.change("alterUser", "PATCH", USER, "Adds or revokes permissions, or sets a password")
                 .with("password", "The new password")
                 .with(RIGHTS)
@@ -45,10 +40,10 @@ final class UserRoutes {
                 .with("revokeReceive:[text]", "Receive grants to revoke")
                 .with("revokeGroups:[text]", "Group grants to revoke")
                 .with("removeSigningSecret:bool", "Remove the secret key for RocketMQ clients")
-                .returns("User", in -> CliModels.user(in.admin().alterUser(name(in), change(in))));
-        api.change("deleteUser", "DELETE", USER, "Deletes a user").returns("deleted", in -> {
+                .returns(AccessJson.USER, in -> in.admin().alterUser(name(in), change(in)));
+        api.change("deleteUser", "DELETE", USER, "Deletes a user").returns(ResultJson.DELETED, in -> {
             in.admin().deleteUser(name(in));
-            return Json.map("deleted", name(in));
+            return name(in);
         });
     }
 
@@ -59,10 +54,7 @@ final class UserRoutes {
     private static User create(Input in) {
         User user = new User(in.required("name"), in.flag("administrator"), grants(in), false, in.flag("observer"));
         char[] password = in.required("password").toCharArray();
-        char[] secret = secret(in, "signingSecret");
-        return secret == null
-                ? in.admin().createUser(user, password)
-                : in.admin().createUser(user, password, secret);
+        return UserOps.create(in.admin(), user, password, secret(in, "signingSecret"));
     }
 
     private static UserChange change(Input in) {

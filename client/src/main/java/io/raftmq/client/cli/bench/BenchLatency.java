@@ -4,9 +4,9 @@ import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Json;
 import io.raftmq.client.cli.support.SendTally;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.json.Json;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 

@@ -1,6 +1,6 @@
 package io.raftmq.client.cli.bench;
 
-import io.raftmq.client.cli.support.Json;
+import io.raftmq.client.ops.json.Json;
 import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.ConcurrentHistogram;

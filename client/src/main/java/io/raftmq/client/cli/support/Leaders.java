@@ -4,6 +4,7 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.wire.text.Counts;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +23,7 @@ public final class Leaders {
     public static TopicDescription await(Admin admin, String name, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            TopicDescription topic = admin.describeTopic(name).orElseThrow(() -> unknownTopic(name));
+            TopicDescription topic = TopicOps.existing(admin, name);
             long leaderless =
                     topic.partitions().stream().filter(p -> p.leader() < 0).count();
             if (leaderless == 0) {
@@ -39,9 +40,5 @@ public final class Leaders {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-    }
-
-    public static RaftMqException unknownTopic(String name) {
-        return new RaftMqException(FailureCode.UNKNOWN_TOPIC, false, false, "there is no topic " + name);
     }
 }

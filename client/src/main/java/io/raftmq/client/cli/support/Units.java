@@ -1,27 +1,29 @@
 package io.raftmq.client.cli.support;
 
+import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Durations;
 import io.raftmq.client.wire.text.Sizes;
 import io.raftmq.client.wire.text.ValueException;
 import java.time.Duration;
+import java.util.function.Function;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Adapts {@link Durations} and {@link Sizes} to picocli. */
+/** Adapts {@link Durations}, {@link Sizes} and {@link Syntax} to picocli. */
 public final class Units {
     private Units() {}
 
     public static Duration duration(String text) {
-        try {
-            return Durations.parse(text);
-        } catch (ValueException e) {
-            throw new TypeConversionException(e.getMessage());
-        }
+        return parse(text, Durations::parse);
     }
 
     static long size(String text) {
+        return parse(text, Sizes::parse);
+    }
+
+    public static <T> T parse(String text, Function<String, T> parser) {
         try {
-            return Sizes.parse(text);
+            return parser.apply(text);
         } catch (ValueException e) {
             throw new TypeConversionException(e.getMessage());
         }
@@ -35,34 +37,32 @@ public final class Units {
         }
     }
 
-    /** As {@link SizeConverter}, but a small number needs its unit: {@code 10} in place of {@code 10GiB} would delete nearly everything. */
+    /** See {@link Syntax#retentionBytes}. */
     public static final class RetentionSizeConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            long bytes = size(text);
-            if (bytes > 1 && bytes <= 1_024 && text.matches("\\d+")) {
-                throw new TypeConversionException("'" + text + "' has no unit; write " + text + "GiB or " + text
-                        + "MiB, or " + text + "B for bytes");
-            }
-            return bytes;
+            return parse(text, Syntax::retentionBytes);
+        }
+    }
+
+    /** See {@link Syntax#maxMessageBytes}. */
+    public static final class MessageSizeConverter implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            return parse(text, Syntax::maxMessageBytes);
+        }
+    }
+
+    /** See {@link Syntax#byteRate}. */
+    public static final class RateConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return parse(text, Syntax::byteRate);
         }
     }
 
     /** A duration as it would be written on the command line. */
     public static String text(Duration duration) {
         return Durations.format(duration);
-    }
-
-    /** A duration within a JSON string, where scripts expect only days, seconds or milliseconds. */
-    public static String jsonText(Duration duration) {
-        long millis = duration.toMillis();
-        if (duration.isNegative()) {
-            return "none";
-        } else if (millis % 86_400_000 == 0 && millis > 0) {
-            return millis / 86_400_000 + "d";
-        } else if (millis % 1_000 == 0) {
-            return millis / 1_000 + "s";
-        }
-        return millis + "ms";
     }
 }

@@ -6,6 +6,7 @@ import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.site.Action;
 import io.raftmq.broker.web.console.site.Outcome;
 import io.raftmq.broker.web.console.site.Site;
@@ -19,8 +20,8 @@ import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.Quota;
+import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Sizes;
-import java.util.Locale;
 
 /** Rate limits. */
 public final class QuotaPage {
@@ -28,14 +29,7 @@ public final class QuotaPage {
 
     private static final Action SET = new Action(
                     "quota-set", "action.setQuota", "action.setQuotaHelp", "quota set", (request, form) -> {
-                        request.admin()
-                                .setQuota(new Quota(
-                                        kind(form),
-                                        form.text("name"),
-                                        form.number("send-messages", 0, Long.MAX_VALUE, 0),
-                                        size(form, "send-bytes"),
-                                        form.number("receive-messages", 0, Long.MAX_VALUE, 0),
-                                        size(form, "receive-bytes")));
+                        request.admin().setQuota(AdminParams.ofForm(form).quota(kind(form), form.text("name")));
                         return new Outcome(label("done.saved"), "/quotas");
                     })
             .with(
@@ -76,7 +70,7 @@ public final class QuotaPage {
                 "quotas.receiveBytes",
                 "");
         for (Quota quota : request.admin().listQuotas()) {
-            String kind = quota.kind().name().toLowerCase(Locale.ROOT);
+            String kind = Syntax.words(quota.kind());
             Button edit = SET.button(
                     "kind",
                     kind,
@@ -104,10 +98,6 @@ public final class QuotaPage {
 
     private static Cell limit(Cell value) {
         return value.value() == 0 ? Cell.NONE : value;
-    }
-
-    private static long size(Params form, String name) {
-        return Math.max(0, form.optional(name, Sizes::parse).orElse(0L));
     }
 
     private static Quota.Kind kind(Params form) {

@@ -4,6 +4,7 @@ import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.site.Action;
 import io.raftmq.broker.web.console.site.Inputs;
 import io.raftmq.broker.web.console.site.Outcome;
@@ -14,24 +15,19 @@ import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Field;
 import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Table;
-import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
-import io.raftmq.client.Admin;
-import io.raftmq.client.FailureCode;
-import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.OffsetMove;
-import io.raftmq.client.RaftMqException;
-import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicPartition;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.Position;
+import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Durations;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Changing, resetting, copying and deleting consumer groups. */
@@ -42,18 +38,8 @@ public final class GroupActions {
 
     private static final Action ALTER = new Action(
                     "group-alter", "action.settings", "action.alterGroupHelp", "group alter", (request, form) -> {
-                        request.admin()
-                                .alterGroup(
-                                        form.text("group"),
-                                        new GroupSettings(
-                                                form.optional("retry", RetryPolicies::parse)
-                                                        .orElse(null),
-                                                Inputs.integer(form, "max-attempts"),
-                                                Inputs.choice(
-                                                        form, "when-exhausted", GroupSettings.WhenExhausted.class),
-                                                Inputs.duration(form, "consume-timeout"),
-                                                Inputs.duration(form, "dead-letter-retention"),
-                                                Inputs.choice(form, "expired-to", GroupSettings.ExpiredTo.class)));
+                        GroupSettings settings = AdminParams.ofForm(form).groupSettings();
+                        request.admin().alterGroup(form.text("group"), settings);
                         return new Outcome(label("done.saved"), Links.group(form.text("group")));
                     })
             .with(
@@ -115,7 +101,7 @@ public final class GroupActions {
                 "group",
                 group,
                 "retry",
-                RetryPolicies.format(now.retry()),
+                Syntax.shortText(now.retry()),
                 "max-attempts",
                 Objects.toString(now.maxAttempts(), ""),
                 "when-exhausted",
@@ -132,49 +118,18 @@ public final class GroupActions {
         return new Outcome(label("done.created", form.text("target")), Links.group(form.text("target")));
     }
 
-    /** A pull consumer's group has offsets, but no registration. */
     private static Outcome delete(WebRequest request, Params form) {
-        Admin admin = request.admin();
-        String group = form.text("group");
-        Optional<GroupDescription> known = admin.describeGroup(group);
-        boolean hadOffsets = false;
-        try {
-            hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
-                            .orElse(true)
-                    && admin.deleteOffsets(group);
-        } catch (RaftMqException e) {
-            if (e.code() != FailureCode.UNKNOWN_API && e.code() != FailureCode.INVALID_ARGUMENT) {
-                throw e;
-            }
-        }
-        if (known.isPresent() || !hadOffsets) {
-            admin.deleteGroup(group);
-        }
-        return new Outcome(label("done.deleted", group), "/groups");
+        GroupOps.delete(request.admin(), form.text("group"));
+        return new Outcome(label("done.deleted", form.text("group")), "/groups");
     }
 
     private static Outcome reset(WebRequest request, Params form) {
-        Admin admin = request.admin();
-        String group = form.text("group");
-        if (form.optional("partition").isEmpty()) {
-            admin.resetOffset(group, form.text("topic"), position(request, form));
-        } else if (isOffset(form)) {
-            admin.resetOffset(group, partition(form), form.number("to", 0, Long.MAX_VALUE));
-        } else {
-            admin.resetOffset(group, partition(form), position(request, form));
-        }
-        return new Outcome(label("done.reset"), Links.group(group));
+        move(request, form, false);
+        return new Outcome(label("done.reset"), Links.group(form.text("group")));
     }
 
     private static Block preview(WebRequest request, Params form) {
-        Admin admin = request.admin();
-        String group = form.text("group");
-        List<OffsetMove> moves = form.optional("partition").isEmpty()
-                ? admin.previewReset(group, form.text("topic"), position(request, form))
-                : List.of(
-                        isOffset(form)
-                                ? admin.previewReset(group, partition(form), form.number("to", 0, Long.MAX_VALUE))
-                                : admin.previewReset(group, partition(form), position(request, form)));
+        Stream<OffsetMove> moves = move(request, form, true).stream().map(GroupOps.Reset::move);
         Table table = new Table(
                 "preview",
                 "reset.preview",
@@ -193,22 +148,8 @@ public final class GroupActions {
         return table;
     }
 
-    private static boolean isOffset(Params form) {
-        return form.text("to").matches("\\d+");
-    }
-
-    private static TopicPartition partition(Params form) {
-        return new TopicPartition(form.text("topic"), form.integer("partition", 0, 9_999));
-    }
-
-    private static StartFrom position(WebRequest request, Params form) {
-        if (form.text("to").matches("\\d{1,9}")) {
-            throw HttpError.badRequest("an offset needs a partition");
-        }
-        return switch (form.text("to").toLowerCase(Locale.ROOT)) {
-            case "earliest" -> StartFrom.earliest();
-            case "latest" -> StartFrom.latest();
-            default -> StartFrom.time(Objects.requireNonNull(Inputs.instant(request, form, "to")));
-        };
+    private static List<GroupOps.Reset> move(WebRequest request, Params form, boolean dryRun) {
+        Position to = Position.parse(form.text("to"), Inputs.integer(form, "partition"), Inputs.times(request), "'%s'");
+        return GroupOps.reset(request.admin(), form.text("group"), form.text("topic"), to, dryRun);
     }
 }

@@ -33,6 +33,7 @@ import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.ops.Syntax;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,7 @@ public final class GroupPages {
     private static Block settings(GroupStats group, GroupSettings settings) {
         return Block.Facts.titled("settings", "col.settings")
                 .and("col.mode", mode(group))
-                .and("group.retry", code(RetryPolicies.format(settings.retry())))
+                .and("group.retry", code(Syntax.shortText(settings.retry())))
                 .and("group.maxAttempts", text(settings.maxAttempts()))
                 .and(
                         "group.whenExhausted",

@@ -15,6 +15,7 @@ import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.ops.MessageOps;
 import io.raftmq.client.wire.text.Durations;
 import java.util.List;
 import java.util.Optional;
@@ -59,10 +60,7 @@ public final class MessageActions {
 
     static final Action CANCEL_TIMER = new Action(
                     "timer-cancel", "action.cancelTimer", "action.cancelTimerHelp", "timer cancel", (request, form) -> {
-                        if (!request.admin().cancelTimer(id(form))) {
-                            throw HttpError.notFound(
-                                    "there is no timer " + id(form) + ": it was already delivered, or never existed");
-                        }
+                        MessageOps.cancelTimer(request.admin(), id(form), HttpError::notFound);
                         return new Outcome(label("done.cancelled"), after(request, form));
                     })
             .with(ID, TOPIC)

@@ -21,7 +21,6 @@ import io.raftmq.broker.web.console.view.Permission;
 import io.raftmq.broker.web.console.view.Section;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.console.view.Tone;
-import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.broker.web.http.WebResponse;
@@ -30,6 +29,7 @@ import io.raftmq.client.GroupTrace;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.ops.MessageOps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,17 +47,13 @@ public final class TracePage {
         site.download("/messages/{id}/body", request -> {
             MessageId id = MessageId.parse(request.path("id"));
             return WebResponse.download(
-                    id + ".bin",
-                    request.admin().message(id).orElseThrow(() -> unknown(id)).body());
+                    id + ".bin", MessageOps.existing(request.admin(), id).body());
         });
     }
 
     private static Page page(WebRequest request) {
         MessageId id = MessageId.parse(request.path("id"));
-        MessageTrace trace = request.admin()
-                .trace(id)
-                .filter(found -> found.state() != MessageTrace.State.UNKNOWN)
-                .orElseThrow(() -> unknown(id));
+        MessageTrace trace = MessageOps.trace(request.admin(), id);
         Page page = new Page(Section.MESSAGES, label("trace.title", id)).live();
         MessageView message = trace.message();
         Block.Facts facts = Block.Facts.titled("details", "col.details")
@@ -201,9 +197,5 @@ public final class TracePage {
         DeadLetter.Reason reason = event.reason();
         Cell detail = reason == null ? text(event.member()) : constant(reason);
         return new Block.Step(time(event.time()), tone, what, event.note().isEmpty() ? detail : text(event.note()));
-    }
-
-    private static HttpError unknown(MessageId id) {
-        return HttpError.notFound("there is no message " + id + ": it never existed or is past retention");
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.broker.web.console.site;
 
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Button;
+import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Field;
 import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Permission;
@@ -12,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,7 @@ public final class Action {
     @Nullable
     Preview preview;
 
+    BiFunction<WebRequest, Params, Optional<Cell>> warning = (request, form) -> Optional.empty();
     Function<Params, List<String>> moreArguments = form -> List.of();
 
     /** Makes the change, through the request's client. */
@@ -76,6 +80,13 @@ public final class Action {
     public Action confirming(String field) {
         confirmedField = field;
         return irreversible();
+    }
+
+    /** The user must type the value of this field only if the check returns a warning for the submitted form. */
+    public Action confirmingIf(String field, BiFunction<WebRequest, Params, Optional<Cell>> check) {
+        confirmedField = field;
+        warning = check;
+        return this;
     }
 
     public Action previewing(Preview shown) {

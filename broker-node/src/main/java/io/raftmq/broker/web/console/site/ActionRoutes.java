@@ -15,6 +15,7 @@ import io.raftmq.broker.web.http.Router;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.broker.web.http.WebResponse;
 import java.util.List;
+import java.util.Optional;
 
 /** Serves one action: its form, its command line while the form is edited, its preview and its effect. */
 record ActionRoutes(Site site, Action action) {
@@ -47,10 +48,14 @@ record ActionRoutes(Site site, Action action) {
             Action.Preview preview = action.preview;
             if (form.flag("preview")) {
                 return form(request, form, preview == null ? List.of() : List.of(preview.show(request, form)));
-            } else if (!action.confirmedField.isEmpty()
+            }
+            Optional<Cell> warning = action.warning.apply(request, form);
+            boolean dangerous = action.dangerous || warning.isPresent();
+            if (dangerous
+                    && !action.confirmedField.isEmpty()
                     && !form.text("confirm", "").equals(confirmation(form))) {
-                Block mismatch = new Block.Notice(Tone.BAD, label("form.mismatch"), Cell.NONE);
-                return Site.failed(request, form(request, form, List.of(mismatch)), 400);
+                Block notice = new Block.Notice(Tone.BAD, warning.orElse(label("form.mismatch")), Cell.NONE);
+                return Site.failed(request, form(request, form, List.of(notice), true), 400);
             }
             outcome = action.effect.apply(request, form);
         } catch (Exception e) {
@@ -71,6 +76,10 @@ record ActionRoutes(Site site, Action action) {
     }
 
     private WebResponse form(WebRequest request, Params values, List<Block> results) {
+        return form(request, values, results, action.dangerous);
+    }
+
+    private WebResponse form(WebRequest request, Params values, List<Block> results, boolean dangerous) {
         return render(
                 request,
                 new Block.Form(
@@ -79,8 +88,8 @@ record ActionRoutes(Site site, Action action) {
                         action.helpKey,
                         action.fields,
                         values,
-                        confirmation(values),
-                        action.dangerous,
+                        dangerous ? confirmation(values) : "",
+                        dangerous,
                         action.preview != null,
                         action.commandLine(values),
                         results));

@@ -2,15 +2,14 @@ package io.raftmq.broker.web.console.site;
 
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
-import io.raftmq.client.wire.text.Durations;
 import io.raftmq.client.wire.text.Times;
 import java.time.Clock;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class Inputs {
     private Inputs() {}
 
-    public static @Nullable Duration duration(Params form, String name) {
-        return form.optional(name, Durations::parse).orElse(null);
-    }
-
     public static @Nullable Integer integer(Params form, String name) {
         return form.optional(name).isEmpty() ? null : form.integer(name, 0, Integer.MAX_VALUE);
-    }
-
-    public static <E extends Enum<E>> @Nullable E choice(Params form, String name, Class<E> type) {
-        return form.optional(name).isEmpty() ? null : form.choice(name, type, type.getEnumConstants()[0]);
     }
 
     /** Separated by commas. */
@@ -38,10 +29,13 @@ public final class Inputs {
                 .toList();
     }
 
-    /** A time without a zone is in the browser's zone. */
     public static @Nullable Instant instant(WebRequest request, Params form, String name) {
-        return form.optional(name, value -> Times.parse(value, Clock.system(zone(request))))
-                .orElse(null);
+        return form.optional(name, times(request)).orElse(null);
+    }
+
+    /** A time without a zone is in the browser's zone. */
+    public static Function<String, Instant> times(WebRequest request) {
+        return text -> Times.parse(text, Clock.system(zone(request)));
     }
 
     private static ZoneId zone(WebRequest request) {

@@ -5,8 +5,8 @@ import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.site.Action;
-import io.raftmq.broker.web.console.site.Inputs;
 import io.raftmq.broker.web.console.site.Outcome;
 import io.raftmq.broker.web.console.site.Site;
 import io.raftmq.broker.web.console.view.Cell;
@@ -15,17 +15,18 @@ import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
-import io.raftmq.client.DiskFullPolicy;
-import io.raftmq.client.FlushMode;
-import io.raftmq.client.ProducerAudit;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.client.ops.LossAudit;
+import io.raftmq.client.ops.TopicOps;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Creating, changing, auditing and deleting topics. */
 public final class TopicActions {
     private static final Field TOPIC = Field.subject("topic", "col.topic");
     private static final Field PARTITIONS = Field.line("partitions", "col.partitions", "4");
+    private static final Field REPLICAS = Field.line("replicas", "col.replicas", "");
     private static final Field[] SETTINGS = {
         Field.line("retention", "col.retention", "3d"), Field.line("retention-bytes", "topic.retentionBytes", "none"),
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
@@ -36,23 +37,24 @@ public final class TopicActions {
 
     static final Action CREATE = new Action(
                     "topic-create", "action.createTopic", "action.createTopicHelp", "topic create", (request, form) -> {
-                        request.admin()
-                                .createTopic(
-                                        form.text("topic"), form.integer("partitions", 1, 10_000, 4), settings(form));
+                        int partitions = form.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
+                        TopicSettings settings = AdminParams.ofForm(form).topicSettings(replicas(form));
+                        TopicOps.create(request.admin(), form.text("topic"), partitions, settings, false);
                         return new Outcome(label("done.created", form.text("topic")), Links.topic(form.text("topic")));
                     })
-            .with(TOPIC.as(Field.Input.LINE), PARTITIONS, Field.line("replicas", "col.replicas", ""))
+            .with(TOPIC.as(Field.Input.LINE), PARTITIONS, REPLICAS)
             .with(SETTINGS);
 
     static final Action ALTER = new Action(
                     "topic-alter", "action.settings", "action.alterTopicHelp", "topic alter", (request, form) -> {
-                        request.admin()
-                                .alterTopic(
-                                        form.text("topic"), form.integer("partitions", 1, 10_000, 0), settings(form));
+                        int partitions = form.integer("partitions", 1, 10_000, 0);
+                        TopicSettings settings = AdminParams.ofForm(form).topicSettings(null);
+                        TopicOps.alter(request.admin(), form.text("topic"), partitions, settings, replicas(form));
                         return new Outcome(label("done.saved"), Links.topic(form.text("topic")));
                     })
-            .with(TOPIC, PARTITIONS)
-            .with(SETTINGS);
+            .with(TOPIC, PARTITIONS, REPLICAS)
+            .with(SETTINGS)
+            .confirmingIf("topic", TopicActions::erasure);
 
     static final Action DELETE = new Action(
                     "topic-delete", "action.deleteTopic", "action.deleteTopicHelp", "topic delete", (request, form) -> {
@@ -73,8 +75,23 @@ public final class TopicActions {
         site.actions(CREATE, ALTER, DELETE, AUDIT);
     }
 
+    private static @Nullable Integer replicas(Params form) {
+        return AdminParams.ofForm(form).positive("replicas");
+    }
+
+    private static Optional<Cell> erasure(WebRequest request, Params form) {
+        Integer replicas = replicas(form);
+        if (replicas == null) {
+            return Optional.empty();
+        }
+        int erased = TopicOps.erasedReplicas(request.admin(), form.text("topic"), replicas);
+        return erased == 0
+                ? Optional.empty()
+                : Optional.of(label("topic.erasesReplicas", erased, TopicOps.toleratedFailures(replicas)));
+    }
+
     private static Outcome audit(WebRequest request, Params form) {
-        List<ProducerAudit> sessions = request.admin().audit(form.text("topic")).catchUp();
+        LossAudit audit = LossAudit.of(request.admin().audit(form.text("topic")).catchUp(), false);
         Table table = new Table(
                 "findings",
                 "audit.findings",
@@ -83,38 +100,13 @@ public final class TopicActions {
                 "col.producer",
                 "audit.lost",
                 "audit.duplicated");
-        sessions.stream()
-                .filter(session -> !session.isClean())
+        audit.listed()
                 .forEach(session -> table.row(
                         text(session.partition().partition()),
                         code(session.producerId() + "." + session.epoch()),
                         count(session.lost()).alarming(),
                         count(session.repeats()).alarming()));
-        Cell checked = label(
-                "done.audited",
-                count(sessions.stream().mapToLong(ProducerAudit::queued).sum()));
+        Cell checked = label("done.audited", count(audit.messages()));
         return new Outcome(checked, Links.topic(form.text("topic")), List.of(table), "");
-    }
-
-    private static TopicSettings settings(Params form) {
-        return new TopicSettings(
-                Inputs.integer(form, "replicas"),
-                Inputs.duration(form, "retention"),
-                form.optional("retention-bytes", TopicActions::retentionBytes).orElse(null),
-                Inputs.choice(form, "flush", FlushMode.class),
-                form.optional("max-message-bytes", size -> Math.toIntExact(Sizes.parse(size)))
-                        .orElse(null),
-                Inputs.duration(form, "dedupe-window"),
-                Inputs.choice(form, "disk-full-policy", DiskFullPolicy.class));
-    }
-
-    /** A forgotten unit would delete nearly everything. */
-    private static long retentionBytes(String size) {
-        long limit = Sizes.parse(size);
-        if (limit > 1 && limit <= 1_024 && size.strip().matches("\\d+")) {
-            throw new IllegalArgumentException(
-                    "it has no unit; write " + limit + "GiB, " + limit + "MiB or " + limit + "B");
-        }
-        return limit;
     }
 }

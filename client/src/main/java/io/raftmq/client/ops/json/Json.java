@@ -1,4 +1,4 @@
-package io.raftmq.client.cli.support;
+package io.raftmq.client.ops.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -34,6 +34,13 @@ public final class Json {
             map.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
         }
         return map;
+    }
+
+    /** A copy of a map with one more entry. */
+    public static Map<String, @Nullable Object> plus(Map<String, ?> map, String name, @Nullable Object value) {
+        Map<String, @Nullable Object> all = new LinkedHashMap<>(map);
+        all.put(name, value);
+        return all;
     }
 
     private static void write(JsonGenerator out, @Nullable Object value) throws IOException {

@@ -1,0 +1,78 @@
+package io.raftmq.broker.web;
+
+import io.raftmq.broker.web.http.Params;
+import io.raftmq.client.DiskFullPolicy;
+import io.raftmq.client.FlushMode;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.Quota;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.wire.text.Durations;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the arguments of admin operations for both the HTTP API and the console. An absent setting is null, which keeps its value.
+ *
+ * @param naming turns a name in camel case into the parameter's name
+ */
+public record AdminParams(Params params, UnaryOperator<String> naming) {
+    /** A form's fields are named like the command line's options. */
+    public static AdminParams ofForm(Params form) {
+        return new AdminParams(form, name -> name.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT));
+    }
+
+    public TopicSettings topicSettings(@Nullable Integer replicas) {
+        return new TopicSettings(
+                replicas,
+                value("retention", Durations::parse),
+                value("retentionBytes", Syntax::retentionBytes),
+                choice("flush", FlushMode.class),
+                value("maxMessageBytes", Syntax::maxMessageBytes),
+                value("dedupeWindow", Durations::parse),
+                choice("diskFullPolicy", DiskFullPolicy.class));
+    }
+
+    public GroupSettings groupSettings() {
+        return new GroupSettings(
+                value("retry", Syntax::retryPolicy),
+                positive("maxAttempts"),
+                choice("whenExhausted", GroupSettings.WhenExhausted.class),
+                value("consumeTimeout", Durations::parse),
+                value("deadLetterRetention", Durations::parse),
+                choice("expiredTo", GroupSettings.ExpiredTo.class));
+    }
+
+    public Quota quota(Quota.Kind kind, String name) {
+        return new Quota(
+                kind,
+                name,
+                rate("sendMessages"),
+                byteRate("sendBytes"),
+                rate("receiveMessages"),
+                byteRate("receiveBytes"));
+    }
+
+    /** Bytes per second; 0 if the rate is absent or unlimited. */
+    public long byteRate(String name) {
+        return params.optional(naming.apply(name), Syntax::byteRate).orElse(0L);
+    }
+
+    public @Nullable Integer positive(String name) {
+        return value(name, given -> params.integer(naming.apply(name), 1, Integer.MAX_VALUE));
+    }
+
+    private long rate(String name) {
+        return params.number(naming.apply(name), 0, Long.MAX_VALUE, 0);
+    }
+
+    private <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
+        return value(name, given -> params.choice(naming.apply(name), type, type.getEnumConstants()[0]));
+    }
+
+    private <T> @Nullable T value(String name, Function<String, T> parser) {
+        return params.optional(naming.apply(name), parser).orElse(null);
+    }
+}

@@ -1,0 +1,113 @@
+package io.raftmq.client.ops;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.ClaimKey;
+import io.raftmq.client.ClaimResult;
+import io.raftmq.client.ClaimStatus;
+import io.raftmq.client.Claims;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupDescription.Progress;
+import io.raftmq.client.GroupLedger;
+import io.raftmq.client.OffsetMove;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on consumer groups. */
+public final class GroupOps {
+    private static final Duration LEDGER_WAIT = Duration.ofSeconds(5);
+
+    /** What a reset did, or would do, in one partition. */
+    public record Reset(OffsetMove move, boolean dryRun) {}
+
+    private GroupOps() {}
+
+    public static GroupLedger ledger(Admin admin, String group, @Nullable String topic) {
+        return admin.groupLedger(group, topic == null ? List.of() : List.of(topic), LEDGER_WAIT);
+    }
+
+    /** Also deletes a group that has offsets but no registration, such as that of a pull consumer. */
+    public static void delete(Admin admin, String group) {
+        Optional<GroupDescription> known = admin.describeGroup(group);
+        boolean hadOffsets = known.map(found -> found.subscriptions().isEmpty() && !found.classic())
+                        .orElse(true)
+                && deleteOffsets(admin, group);
+        if (known.isPresent() || !hadOffsets) {
+            admin.deleteGroup(group);
+        }
+    }
+
+    /** Older brokers cannot delete the offsets of a group that never subscribed. */
+    private static boolean deleteOffsets(Admin admin, String group) {
+        try {
+            return admin.deleteOffsets(group);
+        } catch (RaftMqException e) {
+            if (e.code() == FailureCode.UNKNOWN_API || e.code() == FailureCode.INVALID_ARGUMENT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the old and new positions, ordered by partition. */
+    public static List<Reset> reset(Admin admin, String group, String topic, Position to, boolean dryRun) {
+        StartFrom start = to.start();
+        if (to.partition() == null) {
+            StartFrom all = Objects.requireNonNull(start, "an offset needs a partition");
+            return dryRun
+                    ? previewed(admin.previewReset(group, topic, all))
+                    : apply(admin, group, topic, () -> admin.resetOffset(group, topic, all));
+        }
+        TopicPartition at = new TopicPartition(topic, to.partition());
+        if (start == null) {
+            return dryRun
+                    ? previewed(List.of(admin.previewReset(group, at, to.offset())))
+                    : apply(admin, group, topic, () -> Map.of(at, admin.resetOffset(group, at, to.offset())));
+        }
+        return dryRun
+                ? previewed(List.of(admin.previewReset(group, at, start)))
+                : apply(admin, group, topic, () -> Map.of(at, admin.resetOffset(group, at, start)));
+    }
+
+    public static List<Reset> skip(Admin admin, String group, String topic, boolean dryRun) {
+        return dryRun
+                ? previewed(admin.previewReset(group, topic, StartFrom.latest()))
+                : apply(admin, group, topic, () -> admin.skipBacklog(group, topic));
+    }
+
+    private static List<Reset> previewed(List<OffsetMove> moves) {
+        return moves.stream().map(move -> new Reset(move, true)).toList();
+    }
+
+    private static List<Reset> apply(
+            Admin admin, String group, String topic, Supplier<Map<TopicPartition, Long>> reset) {
+        Map<TopicPartition, Progress> before = new HashMap<>();
+        admin.groupProgress(group, topic).forEach(progress -> before.put(progress.partition(), progress));
+        Map<Integer, Reset> moves = new TreeMap<>();
+        reset.get().forEach((at, offset) -> {
+            // The default is for a partition that was added in between.
+            Progress old = before.getOrDefault(at, new Progress(at, -1, 0, offset, 0, -1));
+            moves.put(at.partition(), new Reset(new OffsetMove(old, offset), false));
+        });
+        return List.copyOf(moves.values());
+    }
+
+    /** Frees a key, whoever holds it, and returns its claim as it was. */
+    public static ClaimResult releaseClaim(Claims claims, ClaimKey key) {
+        ClaimResult found = claims.look(key);
+        if (found.status() != ClaimStatus.FREE) {
+            claims.release(found.key(), found.token());
+        }
+        return found;
+    }
+}

@@ -1,0 +1,77 @@
+package io.raftmq.client.ops;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.DeadLetter;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageTrace;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.PendingTimer;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on messages, dead letters and timers. */
+public final class MessageOps {
+    private static final int TIMERS_PER_CALL = 1_000;
+
+    private MessageOps() {}
+
+    public static RaftMqException missing(Object place) {
+        return new RaftMqException(
+                FailureCode.OFFSET_OUT_OF_RANGE,
+                false,
+                false,
+                "there is no message " + place + ": it never existed or is past retention");
+    }
+
+    public static MessageView existing(Admin admin, MessageId id) {
+        return admin.message(id).orElseThrow(() -> missing(id));
+    }
+
+    public static MessageTrace trace(Admin admin, MessageId id) {
+        return admin.trace(id)
+                .filter(trace -> trace.state() != MessageTrace.State.UNKNOWN)
+                .orElseThrow(() -> missing(id));
+    }
+
+    /** A null topic means all of the group's topics. */
+    public static Optional<DeadLetter> deadLetter(Admin admin, String group, @Nullable String topic, MessageId id) {
+        DeadLetterFilter filter = new DeadLetterFilter(topic, id, null, null, null, null);
+        return admin.deadLetters(group, filter, null, 1).letters().stream().findFirst();
+    }
+
+    /** Whether dead letters may be resent or deleted: a forgotten filter must not select them all. */
+    public static boolean isExplicit(DeadLetterFilter filter, boolean all) {
+        return all || !filter.equals(DeadLetterFilter.all());
+    }
+
+    /** Up to {@code max} timers of a partition, earliest due first, in as many calls as that takes. */
+    public static List<PendingTimer> timers(
+            Admin admin, TopicPartition partition, @Nullable PendingTimer after, int max) {
+        List<PendingTimer> found = new ArrayList<>();
+        while (found.size() < max) {
+            int wanted = Math.min(TIMERS_PER_CALL, max - found.size());
+            PendingTimer last = found.isEmpty() ? after : found.get(found.size() - 1);
+            List<PendingTimer> page = admin.timers(partition, last, wanted);
+            found.addAll(page);
+            if (page.size() < wanted) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    /** Fails if there is no such timer, with the error that {@code notFound} makes from the message. */
+    public static void cancelTimer(Admin admin, MessageId id, Function<String, RuntimeException> notFound) {
+        if (!admin.cancelTimer(id)) {
+            throw notFound.apply(
+                    "there is no timer " + id + ": it was already delivered or cancelled, or never existed");
+        }
+    }
+}

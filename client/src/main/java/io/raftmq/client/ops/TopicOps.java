@@ -1,0 +1,62 @@
+package io.raftmq.client.ops;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicSettings;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on topics. */
+public final class TopicOps {
+    public static final int DEFAULT_PARTITIONS = 4;
+
+    private TopicOps() {}
+
+    public static TopicDescription existing(Admin admin, String name) {
+        return admin.describeTopic(name)
+                .orElseThrow(() ->
+                        new RaftMqException(FailureCode.UNKNOWN_TOPIC, false, false, "there is no topic " + name));
+    }
+
+    /** Empty if the topic exists and {@code ifNotExists} allows that. */
+    public static Optional<TopicDescription> create(
+            Admin admin, String name, int partitions, TopicSettings settings, boolean ifNotExists) {
+        try {
+            return Optional.of(admin.createTopic(name, partitions, settings));
+        } catch (RaftMqException e) {
+            if (ifNotExists && e.code() == FailureCode.TOPIC_EXISTS) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Changes the replication factor last, because that may erase replicas, which must not happen if another change is refused.
+     *
+     * @param partitions 0 keeps the count
+     */
+    public static TopicDescription alter(
+            Admin admin, String name, int partitions, TopicSettings settings, @Nullable Integer replicas) {
+        TopicDescription altered = admin.alterTopic(name, partitions, settings);
+        if (replicas == null) {
+            return altered;
+        }
+        admin.setReplicationFactor(name, replicas);
+        return existing(admin, name);
+    }
+
+    /** How many replicas a new replication factor would erase; none for a factor below 1, which is refused. */
+    public static int erasedReplicas(Admin admin, String name, int replicas) {
+        return existing(admin, name).partitions().stream()
+                .mapToInt(each -> replicas < 1 ? 0 : Math.max(0, each.replicas().size() - replicas))
+                .sum();
+    }
+
+    /** How many of a partition's nodes may be down while it stays available. */
+    public static int toleratedFailures(int replicas) {
+        return (replicas - 1) / 2;
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftmq.client.ops.json;
+
+import static io.raftmq.client.ops.json.JsonType.BOOL;
+import static io.raftmq.client.ops.json.JsonType.ID;
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.MAP;
+import static io.raftmq.client.ops.json.JsonType.MILLIS;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+
+import io.raftmq.client.ClaimResult;
+import io.raftmq.client.GroupCopy;
+import io.raftmq.client.GroupDescription;
+import io.raftmq.client.GroupSettings;
+import io.raftmq.client.HiddenRefusal;
+import io.raftmq.client.ops.GroupOps;
+import io.raftmq.client.ops.GroupReport;
+import io.raftmq.client.ops.Syntax;
+import java.util.List;
+import java.util.Objects;
+
+/** Consumer groups, their offsets and their claims. */
+public final class GroupJson {
+    private record Owned(GroupDescription.Progress progress, String owner) {}
+
+    public static final Shape<GroupSettings> SETTINGS = new Shape<GroupSettings>("GroupSettings")
+            .with("retry", TEXT.orNull(), each -> each.retry() == null ? null : Syntax.stableText(each.retry()))
+            .with("maxAttempts", INT.orNull(), GroupSettings::maxAttempts)
+            .with("whenExhausted", TEXT.orNull(), GroupSettings::whenExhausted)
+            .with("consumeTimeoutMs", MILLIS.orNull(), GroupSettings::consumeTimeout)
+            .with("deadLetterRetentionMs", MILLIS.orNull(), GroupSettings::deadLetterRetention)
+            .with("expiredTo", TEXT.orNull(), GroupSettings::expiredTo);
+
+    private static final Shape<HiddenRefusal> REFUSAL = new Shape<HiddenRefusal>("Refusal")
+            .with("kind", TEXT, HiddenRefusal::kind)
+            .with("temporary", BOOL, HiddenRefusal::temporary)
+            .with("protocol", TEXT, HiddenRefusal::protocol)
+            .with("topic", TEXT, HiddenRefusal::topic)
+            .with("clientId", TEXT, HiddenRefusal::clientId)
+            .with("reason", TEXT, HiddenRefusal::reason)
+            .with("advice", TEXT, HiddenRefusal::advice)
+            .with("count", INT, HiddenRefusal::count)
+            .with("firstAgoMs", MILLIS, HiddenRefusal::firstAgo)
+            .with("lastAgoMs", MILLIS, HiddenRefusal::lastAgo);
+
+    private static final Shape<Owned> PROGRESS = new Shape<Owned>("Progress")
+            .including(TopicJson.PARTITION, each -> each.progress().partition())
+            .with("offset", ID, each -> each.progress().offset())
+            .with("logStartOffset", ID, each -> each.progress().logStartOffset())
+            .with("endOffset", ID, each -> each.progress().endOffset())
+            .with("owner", TEXT, Owned::owner)
+            .with("lag", INT, each -> each.progress().lag())
+            .with("outstanding", INT, each -> each.progress().outstanding())
+            .with("oldestOutstanding", ID, each -> each.progress().oldestOutstanding())
+            .with("filtered", INT, each -> each.progress().filtered())
+            .with("slowestMember", TEXT, each -> each.progress().slowestMember());
+
+    public static final Shape<GroupReport> GROUP = new Shape<GroupReport>("Group")
+            .with("group", TEXT, report -> report.group().group())
+            .with("mode", TEXT, report -> report.group().mode())
+            .with("classic", BOOL, report -> report.group().classic())
+            .with("conflicts", TEXT.list(), report -> report.group().conflicts())
+            .with("refusals", REFUSAL.list(), GroupReport::refusals)
+            .with("subscriptionVersion", ID, report -> report.group().subscriptionVersion())
+            .with("subscriptions", MAP, report -> report.group().subscriptions())
+            .with("revision", ID, report -> report.group().revision())
+            .with("members", TEXT.list(), report -> report.group().members())
+            .with("lag", INT, GroupReport::lag)
+            .with("filtered", INT, GroupReport::filtered)
+            .with("settings", SETTINGS.type(), report -> report.group().settings())
+            .with("progress", PROGRESS.list(), GroupJson::progress);
+
+    public static final Shape<GroupOps.Reset> OFFSET_MOVE = new Shape<GroupOps.Reset>("OffsetMove")
+            .including(TopicJson.PARTITION, reset -> reset.move().partition())
+            .with("offset", ID, reset -> reset.move().offset())
+            .with("lag", INT, reset -> reset.move().lag())
+            .with("oldOffset", ID, reset -> reset.move().before().offset())
+            .with("oldLag", INT, reset -> reset.move().before().lag())
+            .with("dryRun", BOOL, GroupOps.Reset::dryRun);
+
+    public static final Shape<GroupCopy> COPY = new Shape<GroupCopy>("GroupCopy")
+            .including(TopicJson.PARTITION, GroupCopy::partition)
+            .with("offset", ID, GroupCopy::offset)
+            .with("stateAt", TEXT, copy -> Objects.toString(copy.stateAt(), "-"));
+
+    public static final Shape<ClaimResult> CLAIM = new Shape<ClaimResult>()
+            .with("status", TEXT, claim -> Syntax.words(claim.status()))
+            .with("token", ID, ClaimResult::token)
+            .with("leftMs", MILLIS, ClaimResult::left);
+
+    public static final Shape<ClaimResult> RELEASED = new Shape<ClaimResult>()
+            .with("released", TEXT, claim -> claim.key().key())
+            .with("token", ID, ClaimResult::token);
+
+    private GroupJson() {}
+
+    private static List<Owned> progress(GroupReport report) {
+        return report.progress().stream()
+                .map(each -> new Owned(each, report.group().owners().getOrDefault(each.partition(), "")))
+                .toList();
+    }
+}

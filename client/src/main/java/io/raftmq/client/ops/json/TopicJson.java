@@ -1,0 +1,93 @@
+package io.raftmq.client.ops.json;
+
+import static io.raftmq.client.ops.json.JsonType.ID;
+import static io.raftmq.client.ops.json.JsonType.INT;
+import static io.raftmq.client.ops.json.JsonType.MILLIS;
+import static io.raftmq.client.ops.json.JsonType.TEXT;
+
+import io.raftmq.client.DiskFullPolicy;
+import io.raftmq.client.PartitionUsage;
+import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.client.ops.UsageTotals;
+import java.util.List;
+import java.util.Objects;
+
+/** Topics and their partitions. */
+public final class TopicJson {
+    public record Placement(
+            String topic, int partition, int leader, long term, List<Integer> replicas, List<Integer> targetReplicas) {}
+
+    /** A cancelled move has no target nodes. */
+    public record Move(TopicPartition partition, List<Integer> to) {}
+
+    public record Transfer(TopicPartition partition, int leader) {}
+
+    static final Shape<TopicPartition> PARTITION = new Shape<TopicPartition>()
+            .with("topic", TEXT, TopicPartition::topic)
+            .with("partition", INT, TopicPartition::partition);
+
+    public static final Shape<Move> MOVE =
+            new Shape<Move>().including(PARTITION, Move::partition).with("to", INT.list(), Move::to);
+
+    public static final Shape<Transfer> TRANSFER =
+            new Shape<Transfer>().including(PARTITION, Transfer::partition).with("leader", INT, Transfer::leader);
+
+    public static final Shape<Placement> PLACEMENT = new Shape<Placement>("Placement")
+            .with("topic", TEXT, Placement::topic)
+            .with("partition", INT, Placement::partition)
+            .with("leader", INT, Placement::leader)
+            .with("term", ID, Placement::term)
+            .with("replicas", INT.list(), Placement::replicas)
+            .with("targetReplicas", INT.list(), Placement::targetReplicas);
+
+    private static final Shape<TopicSettings> SETTINGS = new Shape<TopicSettings>()
+            .with("replicationFactor", INT, TopicSettings::replicationFactor)
+            .with("retentionMs", MILLIS, TopicSettings::retention)
+            .with("retentionBytes", INT, TopicSettings::retentionBytes)
+            .with("flush", TEXT, TopicSettings::flush)
+            .with("maxMessageBytes", INT, TopicSettings::maxMessageBytes)
+            .with("dedupeWindowMs", MILLIS.orNull(), TopicSettings::dedupeWindow)
+            .with(
+                    "diskFullPolicy",
+                    TEXT,
+                    settings -> Objects.requireNonNullElse(settings.diskFullPolicy(), DiskFullPolicy.DEFAULT));
+
+    public static final Shape<TopicDescription> TOPIC = new Shape<TopicDescription>("Topic")
+            .with("name", TEXT, TopicDescription::name)
+            .with("uid", TEXT, topic -> Long.toHexString(topic.uid()))
+            .including(SETTINGS, TopicDescription::settings)
+            .with("partitions", PLACEMENT.list(), TopicJson::placements);
+
+    private static final Shape<PartitionUsage> OFFSETS = new Shape<PartitionUsage>("TopicOffsets")
+            .with("partition", INT, usage -> usage.partition().partition())
+            .with("logStartOffset", ID, PartitionUsage::logStartOffset)
+            .with("endOffset", ID, PartitionUsage::endOffset)
+            .with("bytes", INT, PartitionUsage::bytes);
+
+    private static final Shape<PartitionUsage.Group> GROUP = new Shape<PartitionUsage.Group>("TopicGroup")
+            .with("group", TEXT, PartitionUsage.Group::name)
+            .with("lag", INT, PartitionUsage.Group::lag)
+            .with("deadLetters", INT, PartitionUsage.Group::deadLetters);
+
+    public static final Shape<UsageTotals> USAGE = new Shape<UsageTotals>()
+            .with("messages", INT, UsageTotals::messages)
+            .with("bytes", INT, UsageTotals::bytes)
+            .with("offsets", OFFSETS.list(), UsageTotals::partitions)
+            .with("groups", GROUP.list(), usage -> usage.groups().values());
+
+    private TopicJson() {}
+
+    public static List<Placement> placements(TopicDescription topic) {
+        return topic.partitions().stream()
+                .map(each -> new Placement(
+                        topic.name(),
+                        each.partition(),
+                        each.leader(),
+                        each.leaderTerm(),
+                        each.replicas(),
+                        each.targetReplicas()))
+                .toList();
+    }
+}
