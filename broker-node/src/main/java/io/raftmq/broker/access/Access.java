@@ -39,7 +39,7 @@ public final class Access {
     private final @Nullable ClusterKey key;
     private final @Nullable SecretSeal seal;
     private final LoginCounters counters = new LoginCounters();
-    private final WrongPasswords wrongPasswords = new WrongPasswords(System::nanoTime);
+    private final LoginPolicy logins = new LoginPolicy(this);
     private volatile @Nullable MetadataService meta;
 
     public Access(Mode mode, @Nullable ClusterKey key) {
@@ -86,8 +86,8 @@ public final class Access {
         return counters;
     }
 
-    public WrongPasswords wrongPasswords() {
-        return wrongPasswords;
+    public LoginPolicy logins() {
+        return logins;
     }
 
     /** The newest image this node has; an empty one while it starts. */

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * From where wrong passwords came lately. Of a fixed size, whoever guesses: addresses that share a place in it are taken for
  * one. Thread-safe.
  */
-public final class WrongPasswords {
+final class WrongPasswords {
     static final long LATELY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int PLACES = 4_093;
 
@@ -25,11 +25,11 @@ public final class WrongPasswords {
         }
     }
 
-    public void cameFrom(InetAddress address) {
+    void cameFrom(InetAddress address) {
         forgottenAt.set(place(address), monotonicNanos.getAsLong() + LATELY_NANOS);
     }
 
-    public boolean cameLatelyFrom(InetAddress address) {
+    boolean cameLatelyFrom(InetAddress address) {
         return forgottenAt.get(place(address)) - monotonicNanos.getAsLong() > 0;
     }
 

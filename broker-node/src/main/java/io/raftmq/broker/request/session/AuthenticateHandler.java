@@ -15,13 +15,8 @@ import io.raftmq.client.wire.scram.ScramException;
 import io.raftmq.client.wire.scram.ServerSide;
 import io.raftmq.meta.model.MetadataImage;
 
-/**
- * AUTHENTICATE: has a client prove that it knows a password. Each connection has one try, and a wrong one is answered late. A
- * guesser need not wait for that, so the next from his address get their challenge late: guessing takes many connections and
- * much time.
- */
+/** AUTHENTICATE: has a client prove that it knows a password. Each connection has one try. */
 final class AuthenticateHandler implements ApiHandler<AuthenticateRequest> {
-    static final int LATE_MS = 500;
     private static final int RETRY_MS = 100;
 
     private final Access access;
@@ -71,10 +66,12 @@ final class AuthenticateHandler implements ApiHandler<AuthenticateRequest> {
 
     /** The nodes' key is too long to be guessed, and they must find each other whoever else is at their address. */
     private void send(String challenge, String user, Call call) {
-        if (access.wrongPasswords().cameLatelyFrom(call.caller().address()) && !user.equals(ClusterKey.USER)) {
-            call.caller().later(LATE_MS, () -> call.answer(answer(challenge)));
-        } else {
+        if (user.equals(ClusterKey.USER)) {
             call.answer(answer(challenge));
+        } else {
+            var unused = access.logins()
+                    .admit(call.caller().address(), call.caller()::later)
+                    .thenRun(() -> call.answer(answer(challenge)));
         }
     }
 
@@ -86,29 +83,25 @@ final class AuthenticateHandler implements ApiHandler<AuthenticateRequest> {
             call.answer(answer(proof));
         } catch (ScramException wrong) {
             session.ended(null);
-            access.wrongPasswords().cameFrom(call.caller().address());
-            call.caller().later(LATE_MS, () -> refuse(call, login));
+            var unused = access.logins()
+                    .penalize(call.caller().address(), call.caller()::later, call::isOpen)
+                    .thenAccept(confirmed -> refuse(call, login, confirmed));
         }
     }
 
-    /** A user or password that is a moment old may not be known here yet; who is unknown waits for that as long as who is known. */
-    private void refuse(Call call, ServerSide login) {
-        if (!call.isOpen()) { // the metadata leader is not asked on behalf of who guesses and goes
+    private void refuse(Call call, ServerSide login, boolean confirmed) {
+        if (!call.isOpen()) {
             access.counters().failed(login.user(), call.caller().address());
             call.abandon();
-            return;
+        } else if (confirmed && access.verifier(login.user(), access.image()).equals(login.verifier())) {
+            access.counters().failed(login.user(), call.caller().address());
+            call.fail(ErrorCode.UNAUTHENTICATED, "wrong user or password");
+        } else {
+            call.fail(Failures.of(
+                    ErrorCode.NOT_READY,
+                    "this node had not applied the latest user change; retry the login",
+                    RETRY_MS));
         }
-        access.newest().whenComplete((image, thrown) -> {
-            if (thrown != null || !access.verifier(login.user(), image).equals(login.verifier())) {
-                call.fail(Failures.of(
-                        ErrorCode.NOT_READY,
-                        "this node had not applied the latest user change; retry the login",
-                        RETRY_MS));
-            } else {
-                access.counters().failed(login.user(), call.caller().address());
-                call.fail(ErrorCode.UNAUTHENTICATED, "wrong user or password");
-            }
-        });
     }
 
     private static AuthenticateResponse answer(String message) {

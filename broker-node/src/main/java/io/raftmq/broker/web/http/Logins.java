@@ -1,6 +1,7 @@
 package io.raftmq.broker.web.http;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.LoginPolicy;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.client.wire.scram.ClusterKey;
 import io.raftmq.client.wire.scram.Verifier;
@@ -13,18 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** Finds a request's user by Basic credentials or the cookie, and serves login and logout. Thread-safe. */
 final class Logins {
-    private static final int DELAY_MS = 500;
     private static final int MAX_REMEMBERED = 1_024;
     private static final int MAX_CREDENTIAL_CHARS = 1_024;
 
     private final Access access;
     private final SessionCookies cookies;
     private final Executor hashing;
-    private final ScheduledExecutorService timer;
+    private final LoginPolicy.Timer timer;
 
     /** Correct passwords by fingerprint. Bound to the address, so that a guess from elsewhere always pays for the hash. */
     private final Map<String, Principal> remembered = new ConcurrentHashMap<>();
@@ -33,7 +32,7 @@ final class Logins {
         this.access = access;
         this.cookies = new SessionCookies(key.derive("http session"));
         this.hashing = hashing;
-        this.timer = timer;
+        this.timer = LoginPolicy.Timer.of(timer);
     }
 
     void addRoutes(Router router) {
@@ -92,7 +91,8 @@ final class Logins {
         if (known != null && known.in(access.image()) != null) {
             return CompletableFuture.completedFuture(known);
         }
-        return delay(access.wrongPasswords().cameLatelyFrom(from) ? DELAY_MS : 0)
+        return access.logins()
+                .admit(from, timer)
                 .thenComposeAsync(ready -> verify(name, password, from, true), hashing)
                 .thenApply(user -> {
                     if (remembered.size() >= MAX_REMEMBERED) {
@@ -110,23 +110,17 @@ final class Logins {
         if (verifier.matches(password.toCharArray())) {
             return CompletableFuture.completedFuture(new Principal(name, verifier));
         }
-        access.wrongPasswords().cameFrom(from);
-        return delay(DELAY_MS)
-                .thenCompose(waited -> access.newest().exceptionally(noLeader -> access.image()))
+        return access.logins()
+                .penalize(from, timer, () -> true)
                 .thenComposeAsync(
-                        image -> {
-                            if (catchUp && !access.verifier(name, image).equals(verifier)) {
+                        confirmed -> {
+                            if (catchUp
+                                    && !access.verifier(name, access.image()).equals(verifier)) {
                                 return verify(name, password, from, false);
                             }
                             access.counters().failed(name, from);
                             throw HttpError.unauthenticated("wrong user or password");
                         },
                         hashing);
-    }
-
-    private CompletableFuture<Boolean> delay(int ms) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        var unused = timer.schedule(() -> over.complete(true), ms, TimeUnit.MILLISECONDS);
-        return over;
     }
 }

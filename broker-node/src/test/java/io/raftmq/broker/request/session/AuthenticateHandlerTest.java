@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.LoginPolicy;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
@@ -84,7 +85,7 @@ class AuthenticateHandlerTest {
             long before = System.nanoTime();
             guess(probe);
             assertThat(System.nanoTime() - before)
-                    .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(AuthenticateHandler.LATE_MS));
+                    .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(LoginPolicy.DELAY_MS));
         }
     }
 }

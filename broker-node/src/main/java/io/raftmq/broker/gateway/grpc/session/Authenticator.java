@@ -2,13 +2,13 @@ package io.raftmq.broker.gateway.grpc.session;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.LoginPolicy;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.SigningSecret;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
-import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.User;
 import java.net.InetAddress;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -19,28 +19,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the user of each call of one connection. Owned by the connection's event loop.
  *
- * <p>A user's first valid signature counts as a login. A wrong one is refused after a delay, during which the connection gets no
- * other try. A guesser need not wait for that refusal, so for a while valid logins from the same address are delayed too.
+ * <p>A user's first valid signature counts as a login. While {@link LoginPolicy} delays it, the connection gets no other try.
  */
 final class Authenticator {
     static final CompletableFuture<Optional<Principal>> ANONYMOUS = CompletableFuture.completedFuture(Optional.empty());
 
-    private static final int DELAY_MS = 500;
-    /** Stands in for a missing secret, so that checking an unknown user takes the same work. Never accepted. */
-    private static final byte[] DECOY = new byte[32];
-
     private final Access access;
     private final InetAddress address;
     private final EventLoop loop;
-    /** The users who have logged in, as they were then. */
-    private final Map<String, User> loggedIn = new HashMap<>();
+    /** The users who have logged in. */
+    private final Map<String, SigningSecret> loggedIn = new HashMap<>();
 
     private final Queue<Login> waiting = new ArrayDeque<>();
     private @Nullable Accepted last;
@@ -77,7 +71,7 @@ final class Authenticator {
         if (signature == null) {
             return anonymous();
         }
-        User user = loggedIn.containsKey(signature.user()) ? provedBy(signature, access.image()) : null;
+        User user = returning(signature);
         if (user != null) {
             last = new Accepted(
                     Objects.requireNonNull(authorization),
@@ -100,16 +94,7 @@ final class Authenticator {
     /** Whether a user who logged in has since been deleted or lost that secret. Called once a second. */
     boolean isRevoked() {
         last = null;
-        for (Map.Entry<String, User> entry : loggedIn.entrySet()) {
-            User now = access.image().users().get(entry.getKey());
-            if (now == null
-                    || (!now.sealedSecret().equals(entry.getValue().sealedSecret())
-                            && !MessageDigest.isEqual(secret(now), secret(entry.getValue())))) {
-                return true;
-            }
-            entry.setValue(now);
-        }
-        return false;
+        return loggedIn.values().stream().anyMatch(secret -> secret.owner(access.image()) == null);
     }
 
     private CompletableFuture<Optional<Principal>> anonymous() {
@@ -137,48 +122,28 @@ final class Authenticator {
     private void logInNext() {
         while (!waiting.isEmpty()) {
             Signature signature = waiting.element().signature;
-            User user = provedBy(signature, access.image());
+            User user = returning(signature);
             if (user == null) {
-                access.wrongPasswords().cameFrom(address);
-            }
-            if (user == null
-                    || (!loggedIn.containsKey(user.name())
-                            && access.wrongPasswords().cameLatelyFrom(address))) {
-                var unused = loop.schedule(() -> conclude(signature, user != null), DELAY_MS, TimeUnit.MILLISECONDS);
+                // Other calls with the same signature may wait for the verdict after this one is cancelled.
+                var unused = access.logins()
+                        .logIn(signature.user(), signature::isMadeWith, address, loop, () -> true)
+                        .thenAccept(verdict -> conclude(signature, verdict));
                 return;
             }
-            accept(user);
+            waiting.remove().user.complete(principal(user));
         }
     }
 
-    /** The user or the secret may be so new that only the metadata leader knows it. */
-    private void conclude(Signature signature, boolean valid) {
-        CompletableFuture<MetadataImage> newest =
-                valid ? CompletableFuture.completedFuture(access.image()) : access.newest();
-        var unused = newest.whenCompleteAsync(
-                (image, thrown) -> {
-                    User user = provedBy(signature, access.image());
-                    if (user != null) {
-                        accept(user);
-                    } else {
-                        access.counters().failed(signature.user(), address);
-                        refuse(signature, thrown == null);
-                    }
-                    dropCancelledAndGoOn();
-                },
-                loop);
-    }
-
-    private void dropCancelledAndGoOn() {
+    private void conclude(Signature signature, LoginPolicy.Verdict verdict) {
+        SigningSecret secret = verdict.secret();
+        if (secret == null) {
+            refuse(signature, verdict.confirmed());
+        } else {
+            loggedIn.putIfAbsent(signature.user(), secret);
+            waiting.remove().user.complete(principal(secret.user()));
+        }
         waiting.removeIf(login -> !login.open.getAsBoolean());
         logInNext();
-    }
-
-    private void accept(User user) {
-        if (loggedIn.putIfAbsent(user.name(), user) == null) {
-            access.counters().loggedIn();
-        }
-        waiting.remove().user.complete(principal(user));
     }
 
     /** Also refuses the waiting calls with the same signature, which are no further guesses. */
@@ -197,14 +162,12 @@ final class Authenticator {
         same.forEach(login -> login.user.completeExceptionally(refusal));
     }
 
-    private @Nullable User provedBy(Signature signature, MetadataImage image) {
-        User user = image.users().get(signature.user());
-        byte[] secret = user == null ? null : secret(user);
-        return signature.isMadeWith(secret == null ? DECOY : secret) && secret != null ? user : null;
-    }
-
-    private byte @Nullable [] secret(User user) {
-        return access.seal().open(user.name(), user.sealedSecret());
+    /** Null unless the signature is valid and its user has logged in. */
+    private @Nullable User returning(Signature signature) {
+        SigningSecret secret = loggedIn.containsKey(signature.user())
+                ? SigningSecret.provedBy(signature.user(), signature::isMadeWith, access)
+                : null;
+        return secret == null ? null : secret.user();
     }
 
     private static Optional<Principal> principal(User user) {

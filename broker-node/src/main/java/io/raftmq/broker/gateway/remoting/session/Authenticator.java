@@ -1,30 +1,27 @@
 package io.raftmq.broker.gateway.remoting.session;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.access.LoginPolicy;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.access.SigningSecret;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.RequestSigner;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.meta.model.MetadataImage;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the user of each request of one connection. Owned by the connection's event loop.
  *
- * <p>The first valid signature counts as a login. A wrong one is refused after a delay, during which the connection is not read
- * and gets no other try. A guesser need not wait for that refusal, so for a while valid first signatures from the same address
- * are delayed too.
+ * <p>The first valid signature counts as a login. While {@link LoginPolicy} delays it, the connection is not read and gets no
+ * other try.
  */
 final class Authenticator {
-    private static final int DELAY_MS = 500;
-
     private final Access access;
     private final ClientConnection connection;
     private final InetAddress address;
@@ -33,6 +30,8 @@ final class Authenticator {
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
     private @Nullable SigningKey key;
+
+    private record SigningKey(SigningSecret secret, RequestSigner signer) {}
 
     private record Waiting(Command request, CompletableFuture<Optional<Principal>> user) {}
 
@@ -49,7 +48,7 @@ final class Authenticator {
 
     /** Whether the user who logged in has since been deleted or lost that secret. */
     boolean isRevoked() {
-        return key != null && key.owner(access.image()) == null;
+        return key != null && key.secret.owner(access.image()) == null;
     }
 
     /**
@@ -83,55 +82,39 @@ final class Authenticator {
     /** Decides a request of the user who has logged in; false for any other request. */
     private boolean settle(Waiting call) {
         SigningKey known = key;
-        Principal user = known != null && known.isNamedBy(call.request()) ? known.owner(access.image()) : null;
+        Principal user = known != null && known.secret.user().name().equals(userOf(call.request()))
+                ? known.secret.owner(access.image())
+                : null;
         if (known == null || user == null) {
             return false;
         }
-        if (known.signed(call.request())) {
+        if (known.signer.verifies(call.request())) {
             call.user().complete(Optional.of(user));
         } else {
-            countFailure(call.request());
+            access.counters().failed(userOf(call.request()), address);
             call.user().completeExceptionally(wrongSignature());
         }
         return true;
     }
 
     private void logIn(Command request) {
-        SigningKey proved = SigningKey.provedBy(request, access.seal(), access.image());
-        if (proved != null && !access.wrongPasswords().cameLatelyFrom(address)) {
-            accept(proved);
-            return;
+        CompletableFuture<LoginPolicy.Verdict> login = access.logins()
+                .logIn(
+                        userOf(request),
+                        secret -> new RequestSigner(secret).verifies(request),
+                        address,
+                        connection.loop(),
+                        connection::isOpen);
+        if (!login.isDone()) {
+            connection.pauseReading(true);
         }
-        if (proved == null) {
-            access.wrongPasswords().cameFrom(address);
-        }
-        connection.pauseReading(true);
-        Runnable conclude = proved == null ? () -> confirmFailure(request) : () -> accept(proved);
-        var unused = connection.loop().schedule(conclude, DELAY_MS, TimeUnit.MILLISECONDS);
-    }
-
-    /** The user or the secret may be so new that only the metadata leader knows it. */
-    private void confirmFailure(Command request) {
-        CompletableFuture<MetadataImage> newest =
-                connection.isOpen() ? access.newest() : CompletableFuture.completedFuture(access.image());
-        var unused = newest.whenCompleteAsync(
-                (image, thrown) -> {
-                    SigningKey proved =
-                            SigningKey.provedBy(request, access.seal(), thrown == null ? image : access.image());
-                    if (proved != null) {
-                        accept(proved);
-                        return;
-                    }
-                    countFailure(request);
-                    resume(thrown == null ? wrongSignature() : unconfirmed());
-                },
-                connection.loop());
-    }
-
-    private void accept(SigningKey proved) {
-        key = proved;
-        access.counters().loggedIn();
-        resume(wrongSignature());
+        var unused = login.thenAccept(verdict -> {
+            SigningSecret secret = verdict.secret();
+            if (secret != null) {
+                key = new SigningKey(secret, new RequestSigner(secret.bytes()));
+            }
+            resume(secret != null || verdict.confirmed() ? wrongSignature() : unconfirmed());
+        });
     }
 
     /** @param refusal for the waiting requests that are not of the user who has logged in */
@@ -145,8 +128,8 @@ final class Authenticator {
         connection.pauseReading(false);
     }
 
-    private void countFailure(Command request) {
-        access.counters().failed(request.text(RequestSigner.ACCESS_KEY, ""), address);
+    private static String userOf(Command request) {
+        return request.text(RequestSigner.ACCESS_KEY, "");
     }
 
     private static RefusedException wrongSignature() {
