@@ -26,7 +26,6 @@ import io.raftmq.broker.monitor.export.DiagnosticsHandler;
 import io.raftmq.broker.monitor.export.NodeView;
 import io.raftmq.broker.monitor.stats.Stats;
 import io.raftmq.broker.monitor.stats.StatsSources;
-import io.raftmq.broker.monitor.traffic.TrafficSampler;
 import io.raftmq.broker.net.NodeLogin;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.PortTls;
@@ -59,7 +58,6 @@ import io.raftmq.broker.request.routing.ForwardHandler;
 import io.raftmq.broker.request.routing.RoutedApi;
 import io.raftmq.broker.takeover.TakeoverService;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.model.Endpoint;
@@ -398,15 +396,11 @@ final class NodeAssembly {
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         closing.add(new TakeoverService(services, partitions, storage.timer()));
-        hosting.view().stats().start();
+        hosting.view().stats().start(peers);
         if (rocketMq != null) {
             hosting.view()
                     .stats()
                     .countConnections("rocketmq", rocketMq.counters().connections()::get);
-            TrafficSampler traffic =
-                    new TrafficSampler(partitions, hosting.view().disk()::usedPercent);
-            traffic.start(storage.timer());
-            peers.register(GatewayRequest.KindCase.TRAFFIC, traffic::serve);
             closing.add(rocketMq).start();
             startedGateway = Optional.of(rocketMq);
         }

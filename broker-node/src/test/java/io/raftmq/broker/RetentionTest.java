@@ -105,9 +105,8 @@ class RetentionTest {
                     .setOffset(1)
                     .build();
             node.ask(ApiKey.COMMIT_OFFSET, stopped).as(CommitOffsetResponse.parser());
-            assertThat(metrics(node))
-                    .contains("raftmq_group_lag{group=\"reports\"} 4.0")
-                    .contains("raftmq_group_skipped_messages_total{group=\"reports\"} 0.0");
+            Nodes.await("the lag is sampled", () -> metrics(node).contains("raftmq_group_lag{group=\"reports\"} 4.0"));
+            assertThat(metrics(node)).contains("raftmq_group_skipped_messages_total{group=\"reports\"} 0.0");
             AlterTopicRequest shorter = AlterTopicRequest.newBuilder()
                     .setName("t")
                     .setChange(TopicSettingsChange.newBuilder().setRetentionMs(1_000))
@@ -117,7 +116,7 @@ class RetentionTest {
             Nodes.await(
                     "counted",
                     () -> metrics(node).contains("raftmq_group_skipped_messages_total{group=\"reports\"} 4.0"));
-            assertThat(metrics(node)).contains("raftmq_group_lag{group=\"reports\"} 0.0");
+            Nodes.await("no lag is left", () -> metrics(node).contains("raftmq_group_lag{group=\"reports\"} 0.0"));
         }
     }
 

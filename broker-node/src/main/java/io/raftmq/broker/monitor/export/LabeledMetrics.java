@@ -40,13 +40,17 @@ final class LabeledMetrics implements MultiCollector {
         addElections(families);
         addRefusals(families);
         SpaceMetrics.add(families, node);
+        List<PartitionStats> led = List.of();
         try {
-            addReported(families, node.stats().local().get(WAIT_SECONDS, TimeUnit.SECONDS));
+            ClusterStats local = node.stats().local().get(WAIT_SECONDS, TimeUnit.SECONDS);
+            addReported(families, local);
+            led = local.node(node.config().nodeId()).map(NodeStats::led).orElse(led);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             LOG.warn("this scrape lacks the metrics by topic and group: {}", e.toString());
         }
+        GroupMetrics.add(families, node, led);
         return families.build();
     }
 

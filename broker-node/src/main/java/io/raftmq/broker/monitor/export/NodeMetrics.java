@@ -12,11 +12,9 @@ import java.util.function.ToLongFunction;
 /** The node's metrics, read when they are asked for; few, and named after what they count. */
 public final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final GroupMetrics groups;
     private final JvmMetrics jvm = new JvmMetrics(registry);
 
     public NodeMetrics(NodeView node) {
-        groups = new GroupMetrics(node, registry);
         count(
                 "raftmq.stored.messages",
                 "Messages stored by partitions this node leads",
@@ -230,7 +228,6 @@ public final class NodeMetrics implements AutoCloseable {
     /** All of them, as Prometheus reads them. */
     public String scrape() {
         jvm.register();
-        groups.refresh();
         return registry.scrape();
     }
 

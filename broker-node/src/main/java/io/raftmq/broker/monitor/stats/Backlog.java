@@ -1,6 +1,8 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.client.wire.proto.GroupStanding;
+import io.raftmq.client.wire.proto.LedPartition;
 
 /**
  * What consumer groups have not consumed. The lag is the sum of the next four, and includes messages that a filter will drop.
@@ -25,29 +27,31 @@ public record Backlog(
         double readySeconds) {
     public static final Backlog NONE = new Backlog(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
+    static final GroupStanding NOT_STARTED =
+            GroupStanding.newBuilder().setOffset(-1).build();
+
     /** A group that no longer subscribes to the topic has no lag in it, but keeps its dead letters. */
-    static Backlog of(GroupStanding group, boolean subscribed, long nowMs) {
-        if (!subscribed) {
+    static Backlog of(LagRule rule, GroupStanding group, LedPartition partition, long nowMs) {
+        if (!rule.subscribed()) {
             return ofDeadLetters(group.getDeadLetters());
         }
+        boolean started = group.getOffset() >= 0;
+        long lag = rule.lag(started, group.getLag(), partition.getEndOffset() - partition.getLogStartOffset());
+        long earliestMs = lag > 0 ? partition.getOldestStoreTimeMs() : 0;
         return new Backlog(
-                group.getLag(),
-                Math.max(0, group.getLag() - group.getInFlight() - group.getRetrying() - group.getFifoWaiting()),
+                lag,
+                Math.max(0, lag - group.getInFlight() - group.getRetrying() - group.getFifoWaiting()),
                 group.getInFlight(),
                 group.getRetrying(),
                 group.getFifoWaiting(),
                 group.getBlockedMessageGroups(),
                 group.getDeadLetters(),
-                age(group.getOldestUnackedMs(), nowMs),
-                age(group.getOldestReadyMs(), nowMs));
+                age(started ? group.getOldestUnackedMs() : earliestMs, nowMs),
+                age(started ? group.getOldestReadyMs() : earliestMs, nowMs));
     }
 
     static Backlog ofDeadLetters(long count) {
         return new Backlog(0, 0, 0, 0, 0, 0, count, 0, 0);
-    }
-
-    static Backlog unread(long messages, long oldestMs, long nowMs) {
-        return new Backlog(messages, messages, 0, 0, 0, 0, 0, age(oldestMs, nowMs), age(oldestMs, nowMs));
     }
 
     private static double age(long storeTimeMs, long nowMs) {

@@ -7,31 +7,39 @@ import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.client.wire.proto.FollowerLag;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.client.wire.proto.TrafficReport;
+import io.raftmq.client.wire.proto.TrafficRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
-/** Collects the figures of the partitions that this node leads. Blocks; used by one thread. */
+/** Samples the partitions that this node leads, for all statistics of lag and traffic. Blocks; used by one thread. */
 final class LedPartitions {
     /** Reads queued on the event loops at once, so that requests get their turn in between. */
     private static final int WINDOW = 16;
 
     private static final long WINDOW_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long TRAFFIC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Partitions partitions;
     private final BrokerCounters counters;
+    private final TrafficMeter meter = new TrafficMeter(System.currentTimeMillis(), today());
     private Map<GroupId, PartitionReader> readers = Map.of();
 
     LedPartitions(Partitions partitions, BrokerCounters counters) {
@@ -39,8 +47,8 @@ final class LedPartitions {
         this.counters = counters;
     }
 
-    List<LedPartition> collect(MetadataImage image) throws InterruptedException {
-        refresh();
+    List<LedPartition> collect(MetadataImage image) {
+        refresh(id -> true, WAIT_NANOS);
         List<LedPartition> states = new ArrayList<>();
         for (PartitionReader reader : readers.values()) {
             LedPartition state = reader.state();
@@ -52,8 +60,31 @@ final class LedPartitions {
         return states.stream().map(state -> complete(state, image)).toList();
     }
 
-    private void refresh() throws InterruptedException {
-        long deadline = System.nanoTime() + WAIT_NANOS;
+    TrafficReport.Builder traffic(TrafficRequest request) {
+        countTraffic(id -> request.getTopicUid() == 0 || id.topicUid() == request.getTopicUid());
+        return meter.report(request, System.currentTimeMillis());
+    }
+
+    void tickTraffic() {
+        countTraffic(id -> true);
+        meter.tick(System.currentTimeMillis(), today());
+    }
+
+    private void countTraffic(Predicate<GroupId> wanted) {
+        refresh(wanted, TRAFFIC_WAIT_NANOS);
+        readers.forEach((id, reader) -> {
+            if (wanted.test(id)) {
+                reader.countTraffic();
+            }
+        });
+    }
+
+    private static LocalDate today() {
+        return LocalDate.now(ZoneId.systemDefault());
+    }
+
+    private void refresh(Predicate<GroupId> wanted, long waitNanos) {
+        long deadline = System.nanoTime() + waitNanos;
         Map<GroupId, PartitionReader> current = new HashMap<>();
         Semaphore finished = new Semaphore(0);
         int waiting = 0;
@@ -62,11 +93,12 @@ final class LedPartitions {
                 continue;
             }
             PartitionReader known = readers.get(partition.id());
-            PartitionReader reader = known != null && known.isFor(partition) ? known : new PartitionReader(partition);
+            PartitionReader reader =
+                    known != null && known.isFor(partition) ? known : new PartitionReader(partition, meter);
             current.put(partition.id(), reader);
-            if (reader.needsRead()) {
+            if (wanted.test(partition.id()) && reader.needsRead()) {
                 long patience = Math.min(WINDOW_WAIT_NANOS, deadline - System.nanoTime());
-                if (waiting >= WINDOW && finished.tryAcquire(WINDOW / 2, patience, TimeUnit.NANOSECONDS)) {
+                if (waiting >= WINDOW && await(finished, WINDOW / 2, patience)) {
                     waiting -= WINDOW / 2;
                 }
                 var unused = reader.read().thenRun(finished::release);
@@ -74,7 +106,17 @@ final class LedPartitions {
             }
         }
         readers = current;
-        var unused = finished.tryAcquire(waiting, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        meter.retain(current::containsKey);
+        await(finished, waiting, deadline - System.nanoTime());
+    }
+
+    private static boolean await(Semaphore finished, int reads, long nanos) {
+        try {
+            return finished.tryAcquire(reads, nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the node is stopping");
+        }
     }
 
     /** A group's counters in a topic go together, so that their sum never falls. */

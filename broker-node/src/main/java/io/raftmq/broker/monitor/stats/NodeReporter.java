@@ -9,14 +9,16 @@ import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.QuarantinedReplica;
 import io.raftmq.client.wire.proto.ScrubState;
+import io.raftmq.client.wire.proto.TrafficReport;
+import io.raftmq.client.wire.proto.TrafficRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.Scrubber;
 import java.io.File;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -37,18 +39,22 @@ final class NodeReporter {
     private final long startedMs = System.currentTimeMillis();
     private final long startedNanos = System.nanoTime();
 
-    NodeReporter(StatsSources node, Map<String, IntSupplier> connections, Certificates certificates) {
+    NodeReporter(
+            StatsSources node,
+            LedPartitions partitions,
+            Map<String, IntSupplier> connections,
+            Certificates certificates) {
         this.certificates = certificates;
         this.node = node;
         this.connections = connections;
         host = new HostProbe(node.store().logWrites(), startedNanos);
-        partitions = new LedPartitions(node.partitions(), node.counters());
+        this.partitions = partitions;
     }
 
     NodeReport report() {
         MetadataImage image = node.image().get();
         NodeReport.Builder report = NodeReport.newBuilder();
-        addPartitions(report, image);
+        report.addAllPartitions(partitions.collect(image));
         addDisk(report);
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();
@@ -79,19 +85,25 @@ final class NodeReporter {
         return report.build();
     }
 
-    private void addPartitions(NodeReport.Builder report, MetadataImage image) {
-        try {
-            long bytes = 0;
-            for (LedPartition partition : partitions.collect(image)) {
-                if (bytes + partition.getSerializedSize() <= MAX_PARTITION_BYTES) {
-                    bytes += partition.getSerializedSize();
-                    report.addPartitions(partition);
-                }
+    TrafficReport traffic(TrafficRequest request) {
+        return partitions
+                .traffic(request)
+                .setDiskUsedPercent(node.disk().usedPercent())
+                .setStartedMs(startedMs)
+                .build();
+    }
+
+    /** Leaves out the partitions that do not fit into a frame. */
+    static ByteBuffer encode(NodeReport whole) {
+        NodeReport.Builder report = whole.toBuilder().clearPartitions();
+        long bytes = 0;
+        for (LedPartition partition : whole.getPartitionsList()) {
+            if (bytes + partition.getSerializedSize() <= MAX_PARTITION_BYTES) {
+                bytes += partition.getSerializedSize();
+                report.addPartitions(partition);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("the node is stopping");
         }
+        return ByteBuffer.wrap(report.build().toByteArray());
     }
 
     private void addDisk(NodeReport.Builder report) {

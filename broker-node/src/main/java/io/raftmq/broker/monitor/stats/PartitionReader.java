@@ -1,6 +1,8 @@
 package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupBacklog;
 import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.broker.replica.runtime.LeaderContext;
@@ -31,15 +33,25 @@ final class PartitionReader {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
     private final PartitionRuntime partition;
+    private final TrafficMeter meter;
     private final long reportVersion;
     private volatile @Nullable Reading last;
     private CompletableFuture<Boolean> inProgress = CompletableFuture.completedFuture(true);
     private long begunNanos;
 
-    /** @param storeTimes by offset; the next read reuses them, since a lookup may go to the disk */
-    private record Reading(long appliedIndex, LedPartition state, boolean hasRetries, Map<Long, Long> storeTimes) {}
+    /** The first offset that no earlier leader has counted as traffic; -1 before the first read. */
+    private volatile long firstNew = -1;
 
-    PartitionReader(PartitionRuntime partition) {
+    /** @param storeTimes by offset; the next read reuses them, since a lookup may go to the disk */
+    private record Reading(
+            long appliedIndex,
+            LedPartition state,
+            PartitionSample traffic,
+            boolean hasRetries,
+            Map<Long, Long> storeTimes) {}
+
+    PartitionReader(PartitionRuntime partition, TrafficMeter meter) {
+        this.meter = meter;
         this.partition = partition;
         reportVersion = partition.status().reportVersion();
     }
@@ -74,10 +86,19 @@ final class PartitionReader {
         return known == null || stuck ? null : known.state();
     }
 
+    /** Passes the last reading to the traffic meter. */
+    void countTraffic() {
+        Reading known = last;
+        if (known != null) {
+            meter.record(known.traffic(), firstNew);
+        }
+    }
+
     private final class Pass {
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private final LedPartition.Builder state = LedPartition.newBuilder();
         private final Map<Long, Long> storeTimes = new HashMap<>();
+        private final Map<String, PartitionSample.Position> positions = new HashMap<>();
         private Iterator<String> groups = Collections.emptyIterator();
         private long appliedIndex;
         private boolean hasRetries;
@@ -98,6 +119,9 @@ final class PartitionReader {
             PartitionMachine machine = leader.machine();
             PartitionStatus status = partition.status();
             appliedIndex = status.appliedIndex();
+            if (firstNew < 0) {
+                firstNew = machine.messages().offsetForTime(meter.tickMs());
+            }
             groups = machine.groups().names().iterator();
             state.setTopicUid(partition.id().topicUid())
                     .setPartition(partition.id().partition())
@@ -118,13 +142,28 @@ final class PartitionReader {
                 if (backlog != null) {
                     state.addGroups(standing(name, backlog, leader.machine()));
                     hasRetries |= backlog.retrying() > 0;
+                    notePosition(name, backlog, leader.machine());
                 }
             }
             if (groups.hasNext()) {
                 submit(this::readGroups);
             } else {
-                last = new Reading(appliedIndex, state.build(), hasRetries, storeTimes);
+                PartitionSample traffic = new PartitionSample(
+                        partition.id(),
+                        state.getEndOffset(),
+                        state.getOldestStoreTimeMs(),
+                        state.getPendingTimers(),
+                        Map.copyOf(positions));
+                last = new Reading(appliedIndex, state.build(), traffic, hasRetries, storeTimes);
                 done.complete(true);
+            }
+        }
+
+        private void notePosition(String name, GroupBacklog backlog, PartitionMachine machine) {
+            if (backlog.offset() >= 0 && !DeadLetterNames.isReader(name)) {
+                CommittedOffset committed = machine.groups().committed(name);
+                long resets = committed == null ? 0 : committed.resets();
+                positions.put(name, new PartitionSample.Position(machine.endOffset() - backlog.lag(), resets));
             }
         }
 

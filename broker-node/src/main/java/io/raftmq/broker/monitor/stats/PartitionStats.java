@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.meta.model.Partition;
 import java.util.Map;
@@ -47,13 +48,13 @@ public record PartitionStats(
         return report.getGroupsList().stream()
                 .filter(standing -> standing.getGroup().equals(group) && standing.getOffset() >= 0)
                 .findFirst()
-                .map(standing -> Backlog.of(standing, true, nowMs))
+                .map(standing -> Backlog.of(LagRule.SUBSCRIBED, standing, report, nowMs))
                 .orElseGet(() -> fromEarliest(nowMs).backlog());
     }
 
     /** The progress of a group that has not started here. */
     GroupProgress fromEarliest(long nowMs) {
         return new GroupProgress(
-                partition(), -1, Backlog.unread(messages(), report.getOldestStoreTimeMs(), nowMs), Rates.NONE);
+                partition(), -1, Backlog.of(LagRule.SUBSCRIBED, Backlog.NOT_STARTED, report, nowMs), Rates.NONE);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
-import io.raftmq.broker.replica.runtime.Subscribers;
+import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Joins the metadata and the nodes' reports into one {@link ClusterStats}. Used once. */
@@ -109,14 +109,14 @@ final class SnapshotBuilder {
     }
 
     private TopicStats topic(Topic topic) {
-        Predicate<String> lookUp = Subscribers.of(image, topic.uid());
-        Map<String, Boolean> known = new HashMap<>();
-        Predicate<String> subscribes = name -> known.computeIfAbsent(name, lookUp::test);
+        Map<String, LagRule> known = new HashMap<>();
+        Function<String, LagRule> rules =
+                name -> known.computeIfAbsent(name, absent -> LagRule.of(image, topic.uid(), name));
         List<PartitionStats> partitions = new ArrayList<>();
         Set<String> names = new TreeSet<>(subscribers.getOrDefault(topic.name(), List.of()));
         Rates rates = Rates.NONE;
         for (Partition placement : image.partitionsOf(topic)) {
-            PartitionStats partition = partition(topic, placement, subscribes);
+            PartitionStats partition = partition(topic, placement, rules);
             partitions.add(partition);
             names.addAll(partition.groups().keySet());
             rates = rates.plus(partition.rates());
@@ -124,7 +124,7 @@ final class SnapshotBuilder {
         List<SubscriptionStats> groups = new ArrayList<>();
         Backlog backlog = Backlog.NONE;
         for (String name : names) {
-            SubscriptionStats group = subscription(name, topic, partitions, countsUnstarted(name, topic));
+            SubscriptionStats group = subscription(name, topic, partitions, rules.apply(name));
             byGroup.computeIfAbsent(group.group(), absent -> new ArrayList<>()).add(group);
             if (!DeadLetterNames.isReader(name)) {
                 groups.add(group);
@@ -134,14 +134,10 @@ final class SnapshotBuilder {
         return new TopicStats(topic, List.copyOf(partitions), List.copyOf(groups), backlog, rates);
     }
 
-    private boolean countsUnstarted(String name, Topic topic) {
-        return Subscribers.countsUnstarted(image.groups().get(name), topic.name());
-    }
-
-    private SubscriptionStats subscription(
-            String name, Topic topic, List<PartitionStats> partitions, boolean countsUnstarted) {
+    private SubscriptionStats subscription(String name, Topic topic, List<PartitionStats> partitions, LagRule rule) {
         Backlog backlog = Backlog.NONE;
         Rates rates = Rates.NONE;
+        long delayed = 0;
         boolean started = false;
         boolean complete = true;
         for (PartitionStats partition : partitions) {
@@ -151,22 +147,17 @@ final class SnapshotBuilder {
                 started |= progress.offset() >= 0;
                 backlog = backlog.plus(progress.backlog());
                 rates = rates.plus(progress.rates());
-            } else if (countsUnstarted && partition.messages() > 0) {
-                backlog = backlog.plus(partition.fromEarliest(nowMs).backlog());
+            } else if (partition.messages() > 0) {
+                backlog = backlog.plus(Backlog.of(rule, Backlog.NOT_STARTED, partition.report(), nowMs));
             }
+            delayed += rule.delayed(partition.report().getPendingTimers());
         }
-        if (topic.name()
-                .equals(SystemTopic.RETRY.of(name))) { // RocketMQ's classic groups retry through delayed messages
-            long timers = partitions.stream()
-                    .mapToLong(each -> each.report().getPendingTimers())
-                    .sum();
-            backlog = backlog.plus(new Backlog(timers, 0, 0, timers, 0, 0, 0, 0, 0));
-        }
+        backlog = backlog.plus(new Backlog(delayed, 0, 0, delayed, 0, 0, 0, 0, 0));
         return new SubscriptionStats(
                 DeadLetterNames.readerOf(name), GroupKeys.topic(name, topic.name()), started, complete, backlog, rates);
     }
 
-    private PartitionStats partition(Topic topic, Partition placement, Predicate<String> subscribes) {
+    private PartitionStats partition(Topic topic, Partition placement, Function<String, LagRule> rules) {
         Reported found = reported.get(placement.id());
         if (found == null || found.partition().getTerm() < placement.term()) {
             return new PartitionStats(
@@ -177,11 +168,7 @@ final class SnapshotBuilder {
         Map<String, GroupProgress> groups = new HashMap<>();
         for (GroupStanding group : report.getGroupsList()) {
             String name = group.getGroup();
-            Backlog backlog = Backlog.of(group, subscribes.test(name), nowMs);
-            if (group.getOffset() < 0 && countsUnstarted(name, topic)) {
-                long retained = report.getEndOffset() - report.getLogStartOffset();
-                backlog = backlog.plus(Backlog.unread(retained, report.getOldestStoreTimeMs(), nowMs));
-            }
+            Backlog backlog = Backlog.of(rules.apply(name), group, report, nowMs);
             Rates rates = change.groups().getOrDefault(name, Rates.NONE);
             groups.put(name, new GroupProgress(report.getPartition(), group.getOffset(), backlog, rates));
         }

@@ -5,8 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Payload;
+import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.GatewayRequest;
+import io.raftmq.client.wire.proto.GatewayResponse;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.NodeStatsRequest;
 import io.raftmq.client.wire.proto.NodeStatsResponse;
@@ -45,6 +48,7 @@ public final class Stats implements AutoCloseable {
     private final Map<Integer, ReportSource> sources = new ConcurrentHashMap<>();
     private final History history = new History();
     private final Certificates certificates;
+    private final LedPartitions partitions;
     private final NodeReporter reporter;
     private final Shared<NodeReport> report;
     private final Shared<ByteBuffer> encodedReport;
@@ -58,15 +62,21 @@ public final class Stats implements AutoCloseable {
     public Stats(StatsSources node) {
         this.node = node;
         certificates = new Certificates(node.config());
-        reporter = new NodeReporter(node, connections, certificates);
+        partitions = new LedPartitions(node.partitions(), node.counters());
+        reporter = new NodeReporter(node, partitions, connections, certificates);
         report = new Shared<>(() -> CompletableFuture.supplyAsync(reporter::report, thread));
-        encodedReport = new Shared<>(() -> report.get(last -> REPORT_MAX_AGE_MS)
-                .thenApplyAsync(built -> ByteBuffer.wrap(built.toByteArray()), thread));
+        encodedReport =
+                new Shared<>(() -> report.get(last -> REPORT_MAX_AGE_MS).thenApplyAsync(NodeReporter::encode, thread));
         snapshot = new Shared<>(() -> collect(false));
     }
 
-    /** Starts sampling. */
-    public void start() {
+    /** Starts sampling, and serves the traffic figures that RocketMQ's admin tools ask for. */
+    public void start(GatewayPeers peers) {
+        if (node.config().rocketMq().isOn()) {
+            var ticks = thread.scheduleAtFixedRate(
+                    partitions::tickTraffic, TrafficSeries.TICK_SECONDS, TrafficSeries.TICK_SECONDS, TimeUnit.SECONDS);
+            peers.register(GatewayRequest.KindCase.TRAFFIC, this::traffic);
+        }
         // The first round is only the baseline for the first sample's rates.
         var baseline = thread.schedule(() -> sample(first -> {}), FIRST_ROUND_SECONDS, TimeUnit.SECONDS);
         var samples = thread.scheduleWithFixedDelay(
@@ -74,6 +84,12 @@ public final class Stats implements AutoCloseable {
                 FIRST_ROUND_SECONDS + History.INTERVAL_SECONDS,
                 History.INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<GatewayResponse> traffic(GatewayRequest request) {
+        return CompletableFuture.supplyAsync(() -> reporter.traffic(request.getTraffic()), thread)
+                .thenApply(traffic ->
+                        GatewayResponse.newBuilder().setTraffic(traffic).build());
     }
 
     /** Adds a protocol's client connections to the node's report. */

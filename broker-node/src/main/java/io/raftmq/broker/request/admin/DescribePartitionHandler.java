@@ -3,20 +3,19 @@ package io.raftmq.broker.request.admin;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Subscribers;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.PartitionLookup;
-import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.GroupUsage;
-import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** DESCRIBE_PARTITION: a partition's offsets and size, and the lag and dead letters of its groups. */
 final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequest> {
@@ -41,31 +40,22 @@ final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequ
                 .setLogStartOffset(machine.logStartOffset())
                 .setEndOffset(machine.endOffset())
                 .setBytes(machine.retainedBytes());
-        lags(machine, image, topicUid)
-                .forEach((group, lag) -> answer.addGroups(GroupUsage.newBuilder()
-                        .setGroup(group)
-                        .setLag(lag)
-                        .setDeadLetters(machine.deadLetters().held(group))));
-        return answer.build();
-    }
-
-    /** By the same rules as the cluster's statistics, which the console and the metrics show. */
-    private static Map<String, Long> lags(PartitionMachine machine, MetadataImage image, long topicUid) {
+        Map<String, Long> started = machine.groups().lags();
+        Set<String> groups = new TreeSet<>(started.keySet());
+        groups.removeIf(DeadLetterNames::isReader);
         String topic = image.topic(topicUid).map(Topic::name).orElse("");
-        Predicate<String> subscribes = Subscribers.of(image, topicUid);
-        Map<String, Long> lags = new TreeMap<>(machine.groups().lags());
-        lags.keySet().removeIf(DeadLetterNames::isReader);
-        lags.replaceAll((group, lag) -> subscribes.test(group) ? lag : 0);
-        for (ConsumerGroup group : image.groups().values()) {
-            if (Subscribers.countsUnstarted(group, topic)) {
-                lags.putIfAbsent(group.name(), machine.endOffset() - machine.logStartOffset());
-            }
+        image.groups().values().stream()
+                .filter(group -> Subscribers.countsUnstarted(group, topic))
+                .forEach(group -> groups.add(group.name()));
+        long retained = machine.endOffset() - machine.logStartOffset();
+        for (String group : groups) {
+            LagRule rule = LagRule.of(image, topicUid, group);
+            answer.addGroups(GroupUsage.newBuilder()
+                    .setGroup(group)
+                    .setLag(rule.lag(started.containsKey(group), started.getOrDefault(group, 0L), retained)
+                            + rule.delayed(machine.waiting().pendingTimers()))
+                    .setDeadLetters(machine.deadLetters().held(group)));
         }
-        if (SystemTopic.RETRY.matches(topic)) { // RocketMQ's classic groups retry through delayed messages
-            lags.computeIfPresent(
-                    SystemTopic.RETRY.group(topic),
-                    (group, lag) -> lag + machine.waiting().pendingTimers());
-        }
-        return lags;
+        return answer.build();
     }
 }

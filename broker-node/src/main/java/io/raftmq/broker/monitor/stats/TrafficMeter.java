@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.traffic;
+package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficReport;
@@ -34,12 +34,6 @@ final class TrafficMeter {
 
     synchronized long tickMs() {
         return tickMs;
-    }
-
-    /** The applied index of a partition's last sample; -1 if it has none. */
-    synchronized long sampledIndex(GroupId id) {
-        PartitionSample sample = samples.get(id);
-        return sample == null ? -1 : sample.appliedIndex();
     }
 
     /** @param firstNew used for a partition's first sample: older messages were counted by its previous leader */

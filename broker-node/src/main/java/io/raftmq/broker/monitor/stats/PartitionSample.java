@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.traffic;
+package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.store.GroupId;
 import java.util.Map;
@@ -9,13 +9,7 @@ import java.util.Map;
  * @param oldestMs the store time of its oldest message; 0 if it is empty
  * @param groups the consumer groups with progress in it
  */
-record PartitionSample(
-        GroupId id,
-        long appliedIndex,
-        long endOffset,
-        long oldestMs,
-        long pendingTimers,
-        Map<String, Position> groups) {
+record PartitionSample(GroupId id, long endOffset, long oldestMs, long pendingTimers, Map<String, Position> groups) {
     /**
      * @param consumed the end offset minus the group's lag
      * @param resets how often its offset was reset

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.traffic;
+package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficWindow;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.traffic;
+package io.raftmq.broker.monitor.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,12 +20,7 @@ class TrafficMeterTest {
     private void sample(long topic, long end, long consumed, long resets, long firstNew) {
         meter.record(
                 new PartitionSample(
-                        new GroupId(topic, 0),
-                        end,
-                        end,
-                        0,
-                        0,
-                        Map.of("g", new PartitionSample.Position(consumed, resets))),
+                        new GroupId(topic, 0), end, 0, 0, Map.of("g", new PartitionSample.Position(consumed, resets))),
                 firstNew);
     }
 
