@@ -46,7 +46,7 @@ public final class BrokerNode implements AutoCloseable {
     private final ClosingOrder closing = new ClosingOrder();
     private @Nullable NodeView view;
     private @Nullable HttpPort http;
-    private NodeAssembly.@Nullable Serving serving;
+    private @Nullable GatewayServices services;
 
     /**
      * Creates a node without starting it.
@@ -120,27 +120,23 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     GatewayServices services() {
-        return serving().services();
+        return Objects.requireNonNull(services, "the node has not started");
     }
 
     /** The name server address for RocketMQ clients, as host:port; empty if the gateway is off. */
     public Optional<String> rocketMqAddress() {
-        return Optional.ofNullable(serving().rocketMq()).map(RemotingGateway::nameServerAddress);
+        return Optional.ofNullable(rocketMq()).map(RemotingGateway::nameServerAddress);
     }
 
     /** The endpoint for RocketMQ 5's gRPC clients, as host:port; empty if {@code grpc.port} is off. */
     public Optional<String> grpcAddress() {
-        return view().grpc().get().map(GrpcGateway::address);
+        return view().frontEnds().grpc().running().map(GrpcGateway::address);
     }
 
     /** Null if the gateway is off. */
     @Nullable
     RemotingGateway rocketMq() {
-        return serving().rocketMq();
-    }
-
-    private NodeAssembly.Serving serving() {
-        return Objects.requireNonNull(serving, "the node has not started");
+        return view().frontEnds().rocketMq().running().orElse(null);
     }
 
     /** Transfers leadership, waiting at most {@code shutdown.transfer}, and stops. Acknowledged messages are kept. */
@@ -176,9 +172,9 @@ public final class BrokerNode implements AutoCloseable {
             http.show(view);
             closing.add(http); // a second time: it must close before the parts that it shows
         }
-        serving = assembly.serve(network, storage, hosting);
+        services = assembly.serve(network, storage, hosting);
         if (http != null) {
-            http.serve(view, serving);
+            http.serve(view, services);
         }
         LOG.info(
                 "node {}: serves clients at {}:{}",

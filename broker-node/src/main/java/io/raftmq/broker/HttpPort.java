@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.monitor.export.NodeView;
 import io.raftmq.broker.web.MonitoringRoutes;
 import io.raftmq.broker.web.console.Console;
@@ -34,9 +35,9 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** Called once the node serves requests. Routes that call the cluster are added here. */
-    void serve(NodeView view, NodeAssembly.Serving serving) {
+    void serve(NodeView view, GatewayServices services) {
         InProcessClients started = new InProcessClients(
-                serving.services(),
+                services,
                 config.advertisedHost(),
                 config.defaultListener().client().advertisedOr(view.server().port()));
         clients = started;

@@ -16,10 +16,11 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.gateway.FrontEnd;
+import io.raftmq.broker.gateway.FrontEnds;
+import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
-import io.raftmq.broker.gateway.grpc.GrpcGateway;
-import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.monitor.export.ChangeLog;
 import io.raftmq.broker.monitor.export.DiagnosticsHandler;
@@ -58,6 +59,7 @@ import io.raftmq.broker.request.routing.ForwardHandler;
 import io.raftmq.broker.request.routing.RoutedApi;
 import io.raftmq.broker.takeover.TakeoverService;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.model.Endpoint;
@@ -75,14 +77,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,8 +95,6 @@ final class NodeAssembly {
     private final LiveSettings settings;
     private final DataDirectory directory;
     private final ClosingOrder closing;
-    private volatile Optional<RemotingGateway> startedGateway = Optional.empty();
-    private volatile Optional<GrpcGateway> startedGrpc = Optional.empty();
 
     /** The client port and the links to other nodes. They exist before the node has joined a cluster. */
     record Network(
@@ -119,9 +118,6 @@ final class NodeAssembly {
 
     /** The hosted partitions, not started yet. */
     record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
-
-    /** What front ends call, and the RocketMQ gateway if it is on. */
-    record Serving(GatewayServices services, @Nullable RemotingGateway rocketMq) {}
 
     NodeAssembly(BrokerConfig config, LiveSettings settings, DataDirectory directory, ClosingOrder closing) {
         this.config = config;
@@ -301,8 +297,7 @@ final class NodeAssembly {
                         pressure,
                         stats,
                         agent::epoch,
-                        () -> startedGateway,
-                        () -> startedGrpc));
+                        new FrontEnds(config.rocketMq())));
     }
 
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
@@ -324,7 +319,7 @@ final class NodeAssembly {
     }
 
     /** Starts the replicas and the background checks, and serves requests from then on. */
-    Serving serve(Network network, Storage storage, Hosting hosting) throws IOException {
+    GatewayServices serve(Network network, Storage storage, Hosting hosting) throws IOException {
         RaftStore store = storage.store();
         Access access = network.access();
         Dispatcher dispatcher = network.dispatcher();
@@ -348,8 +343,7 @@ final class NodeAssembly {
                 network.server().memory(),
                 network.server().counters().apis(),
                 storage.meta()::image,
-                partitions::leaderHeard,
-                partitions::findDueChecks);
+                partitions::leaderHeard);
         GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         GatewayServices services = new GatewayServices(
                 config,
@@ -359,7 +353,15 @@ final class NodeAssembly {
                 network.links(),
                 network.loops(),
                 hosting.services().counters().refusals());
-        RemotingGateway rocketMq = config.rocketMq().isOn() ? new RemotingGateway(services, peers) : null;
+        DueChecks checks = new DueChecks(config.nodeId(), peers, api::image);
+        checks.start(partitions::findDueChecks, storage.timer());
+        List<FrontEnd<?>> frontEnds =
+                hosting.view().frontEnds().all().stream().filter(FrontEnd::isOn).toList();
+        List<Supplier<List<ClientInfo>>> clients = new ArrayList<>(List.of(network.server()::clients));
+        for (FrontEnd<?> front : frontEnds) {
+            front.create(services, peers, checks);
+            clients.add(front::clients);
+        }
         AuditLog audit =
                 closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));
         dispatcher.audit(audit);
@@ -380,16 +382,7 @@ final class NodeAssembly {
                         .put(ApiKey.DISK_STATUS, hosting.view().pressure()::handle)
                         .put(ApiKey.NODE_STATS, hosting.view().stats()::handle)
                         .put(ApiKey.NODE_DIAGNOSTICS, new DiagnosticsHandler(hosting.view())::handle)
-                        .put(
-                                ApiKey.LIST_CLIENTS,
-                                new ListClientsHandler(
-                                        hosting.services(),
-                                        List.of(
-                                                network.server()::clients,
-                                                rocketMq == null ? List::of : rocketMq::clients,
-                                                () -> startedGrpc
-                                                        .map(grpc -> grpc.clients())
-                                                        .orElse(List.of())))));
+                        .put(ApiKey.LIST_CLIENTS, new ListClientsHandler(hosting.services(), clients)));
         dispatcher.serve(handlers.wrapping(
                 ApiKey.REGISTER_NODE,
                 register -> NodeMove.guardJoins(register, config, storage.self(), storage.meta()::image)));
@@ -397,18 +390,10 @@ final class NodeAssembly {
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         closing.add(new TakeoverService(services, partitions, storage.timer()));
         hosting.view().stats().start(peers);
-        if (rocketMq != null) {
-            hosting.view()
-                    .stats()
-                    .countConnections("rocketmq", rocketMq.counters().connections()::get);
-            closing.add(rocketMq).start();
-            startedGateway = Optional.of(rocketMq);
+        for (FrontEnd<?> front : frontEnds) {
+            hosting.view().stats().countConnections(front.protocol(), front::connections);
+            front.start(closing::add);
         }
-        if (config.rocketMq().grpcPort() >= 0) {
-            GrpcGateway grpc = closing.add(new GrpcGateway(services));
-            hosting.view().stats().countConnections("grpc", grpc.counters().connections()::get);
-            startedGrpc = Optional.of(grpc);
-        }
-        return new Serving(services, rocketMq);
+        return services;
     }
 }

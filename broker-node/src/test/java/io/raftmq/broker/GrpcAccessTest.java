@@ -63,7 +63,7 @@ class GrpcAccessTest {
     }
 
     private static List<String> methods() {
-        return gateway.node.view().grpc().get().orElseThrow().methods().stream()
+        return gateway.node.view().frontEnds().grpc().running().orElseThrow().methods().stream()
                 .map(name -> name.substring(Methods.MESSAGING.length()))
                 .toList();
     }

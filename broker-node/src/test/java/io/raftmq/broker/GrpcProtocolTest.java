@@ -108,7 +108,7 @@ class GrpcProtocolTest {
     @AfterEach
     void nothingIsLeftOfAConnection() throws Exception {
         probe.close();
-        var gateway = node.view().grpc().get().orElseThrow();
+        var gateway = node.view().frontEnds().grpc().running().orElseThrow();
         Nodes.await(
                 "all memory is released",
                 () -> node.view().server().requestBytes() == 0
@@ -460,7 +460,7 @@ class GrpcProtocolTest {
 
     @Test
     void aClientThatStopsCallingExpiresAlthoughItsConnectionStands() throws Exception {
-        var gateway = node.view().grpc().get().orElseThrow();
+        var gateway = node.view().frontEnds().grpc().running().orElseThrow();
         GrpcProbe.Call stream = probe.open("Telemetry", requests.settings(ClientType.PRODUCER));
         stream.next();
 

@@ -224,7 +224,8 @@ class LeaseConsumerTest {
             send("'body': 'b', 'tag': 'b'");
             assertThat(bodies(twin.receive(requests.receive().setFilterExpression(tag("b")))))
                     .containsExactly("b");
-            ClientClock.advance(cluster.node(1).view().grpc().get().orElseThrow(), 3);
+            ClientClock.advance(
+                    cluster.node(1).view().frontEnds().grpc().running().orElseThrow(), 3);
             assertThat(reported()).contains("duplicate-client");
             twin.code("NotifyClientTermination", new byte[0]);
         }

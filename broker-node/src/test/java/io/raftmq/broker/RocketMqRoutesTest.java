@@ -134,7 +134,13 @@ class RocketMqRoutesTest {
     }
 
     private String broker(int node) {
-        return cluster.node(node).view().rocketMq().get().orElseThrow().brokerAddress();
+        return cluster.node(node)
+                .view()
+                .frontEnds()
+                .rocketMq()
+                .running()
+                .orElseThrow()
+                .brokerAddress();
     }
 
     private String nameServer(int node) {

@@ -2,9 +2,7 @@ package io.raftmq.broker.api;
 
 import com.google.protobuf.Message;
 import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.store.GroupId;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /**
  * The entry point for protocol front ends: one call reaches any partition's leader or the metadata group, on whichever node
@@ -22,14 +20,6 @@ public interface BrokerApi {
 
     /** The id of the node that leads a partition as far as this node knows; -1 if it knows none. */
     int leaderOf(long topicUid, int partition);
-
-    /**
-     * Reports each producer group that has a transaction check due in a partition that this node leads. Only partitions with open
-     * transactions are examined.
-     *
-     * @param due called later, on the partition's loop; must not block
-     */
-    void findDueChecks(BiConsumer<GroupId, String> due);
 
     /** This node's copy of the metadata, which may lag behind the metadata leader's. */
     MetadataImage image();

@@ -58,6 +58,9 @@ public final class FeatureLevel {
     /** From here on a corrupt entry that no replica has can be given up. */
     public static final int LOST_ENTRIES = 4;
 
+    /** From here on nodes tell each other which partitions have a transaction check due. */
+    public static final int DUE_CHECKS = 4;
+
     /** From here on partitions count what became of each group's messages: its ledger. */
     public static final int LEDGERS = 4;
 

@@ -1,6 +1,8 @@
 package io.raftmq.broker.gateway.grpc;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.common.DueChecks;
+import io.raftmq.broker.gateway.common.Gateway;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.consume.ConsumeHandlers;
 import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
@@ -14,26 +16,22 @@ import io.raftmq.broker.gateway.grpc.session.ServerContext;
 import io.raftmq.client.wire.proto.ClientInfo;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves RocketMQ's gRPC protocol on {@code grpc.port}. The gRPC library is loaded only when one is created. */
-public final class GrpcGateway implements AutoCloseable {
+public final class GrpcGateway implements Gateway {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcGateway.class);
 
     private final ServerContext context;
     private final Methods methods = new Methods();
     private final TransactionChecks checks;
-    private final GrpcServer server;
-    private final String address;
+    private volatile @Nullable GrpcServer server;
 
-    /**
-     * Serves clients from now on.
-     *
-     * @throws IOException if the port cannot be bound
-     */
-    public GrpcGateway(GatewayServices node) throws IOException {
+    public GrpcGateway(GatewayServices node, DueChecks due) {
         context = new ServerContext(node);
         RouteHandlers.register(methods);
         ClientHandlers.register(methods);
@@ -43,14 +41,15 @@ public final class GrpcGateway implements AutoCloseable {
             methods.notImplemented(pull, "RaftMQ serves no gRPC pull consumers; use a push or simple consumer");
         }
         methods.notImplemented("SyncLiteSubscription", "RaftMQ has no lite topics; use message groups");
-        server = listen(node.config().rocketMq());
-        address = node.config().advertisedHost() + ":" + server.port();
-        checks = new TransactionChecks(context);
+        checks = new TransactionChecks(context, due);
+    }
+
+    @Override
+    public synchronized void start() throws IOException {
+        BrokerConfig config = context.node().config();
+        server = listen(config.rocketMq());
         checks.start();
-        LOG.info(
-                "node {}: listens for RocketMQ's gRPC clients at {}",
-                node.config().nodeId(),
-                address);
+        LOG.info("node {}: listens for RocketMQ's gRPC clients at {}", config.nodeId(), address());
     }
 
     private GrpcServer listen(BrokerConfig.RocketMq settings) throws IOException {
@@ -68,12 +67,19 @@ public final class GrpcGateway implements AutoCloseable {
 
     /** The endpoint for clients, as host:port. */
     public String address() {
-        return address;
+        return context.node().config().advertisedHost() + ":"
+                + Objects.requireNonNull(server).port();
     }
 
     /** One entry for each connection of a client. */
+    @Override
     public List<ClientInfo> clients() {
         return context.clients().stream().map(Client::describe).toList();
+    }
+
+    @Override
+    public int connections() {
+        return counters().connections().get();
     }
 
     public GrpcCounters counters() {
@@ -86,9 +92,11 @@ public final class GrpcGateway implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         checks.close();
-        server.close();
+        if (server != null) {
+            server.close();
+        }
         context.workers().close();
     }
 }

@@ -3,6 +3,8 @@ package io.raftmq.broker.gateway.remoting;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.gateway.common.DueChecks;
+import io.raftmq.broker.gateway.common.Gateway;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
@@ -41,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves RocketMQ's remoting protocol on two ports of this node: the name server's and the broker's. */
-public final class RemotingGateway implements AutoCloseable {
+public final class RemotingGateway implements Gateway {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
     private static final long DRAIN_CHECK_MS = 100;
     private static final int MAX_GROUPS_SHOWN = 20;
@@ -60,7 +62,7 @@ public final class RemotingGateway implements AutoCloseable {
      *
      * @throws IOException if a port cannot be bound
      */
-    public RemotingGateway(GatewayServices node, GatewayPeers peers) throws IOException {
+    public RemotingGateway(GatewayServices node, GatewayPeers peers, DueChecks checks) throws IOException {
         this.settings = node.config().rocketMq();
         CommandDispatcher dispatcher = new CommandDispatcher(node, table, workers, counters);
         List<Listener> served = node.config().listeners().stream()
@@ -102,7 +104,7 @@ public final class RemotingGateway implements AutoCloseable {
         AdminHandlers.register(table, context);
         QueryHandlers.register(table, context);
         table.register(RouteHandler.CODE, new RouteHandler(context.routes(), context.topics(), settings.clusterName()));
-        SendHandlers.register(table, context);
+        SendHandlers.register(table, context, checks);
         ConsumeHandlers.register(table, context);
         UnsupportedRequests.register(table);
     }
@@ -145,7 +147,7 @@ public final class RemotingGateway implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), self.brokerPort());
     }
 
-    /** Accepts connections from now on. */
+    @Override
     public void start() {
         listeners.forEach(PortListener::accept);
         LOG.info(
@@ -163,6 +165,7 @@ public final class RemotingGateway implements AutoCloseable {
     }
 
     /** The clients that send heartbeats to this node. */
+    @Override
     public List<ClientInfo> clients() {
         return clients.localClients().stream()
                 .map(client -> ClientInfo.newBuilder()
@@ -178,6 +181,11 @@ public final class RemotingGateway implements AutoCloseable {
                                 .toList())
                         .build())
                 .toList();
+    }
+
+    @Override
+    public int connections() {
+        return counters().connections().get();
     }
 
     public GatewayCounters counters() {

@@ -3,6 +3,7 @@ package io.raftmq.broker.monitor.export;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.broker.monitor.stats.Certificates;
 import io.raftmq.broker.monitor.stats.ClusterStats;
@@ -127,9 +128,9 @@ final class LabeledMetrics implements MultiCollector {
 
     private void addRefusals(Families to) {
         Map<Labels, Long> counts = new HashMap<>();
-        for (String protocol : List.of("rocketmq", "grpc")) {
+        for (FrontEnd<?> front : node.frontEnds().all()) {
             for (Refusal.Kind kind : Refusal.Kind.values()) {
-                counts.put(Labels.of("protocol", protocol, "kind", kind.label()), 0L);
+                counts.put(Labels.of("protocol", front.protocol(), "kind", kind.label()), 0L);
             }
         }
         node.counters()

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -158,8 +159,17 @@ public final class NodeMetrics implements AutoCloseable {
         StoryMetrics.register(registry, node.counters().stories());
         RetryMetrics.register(registry, node);
         ReplicaMetrics.register(registry, node);
-        RocketMqMetrics.register(registry, node);
-        GrpcMetrics.register(registry, node);
+        for (FrontEnd<?> front : node.frontEnds().all()) {
+            String prefix = "raftmq." + front.protocol() + ".";
+            gauge(prefix + "connections", "Open connections of " + front.clientName(), node, n -> front.connections());
+            for (FrontEnd.Count each : front.counts()) {
+                count(
+                        prefix + each.name(),
+                        each.description(),
+                        node,
+                        n -> each.value().getAsLong());
+            }
+        }
         gauge(
                 "raftmq.net.connections",
                 "Open connections",

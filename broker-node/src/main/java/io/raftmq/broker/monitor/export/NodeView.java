@@ -2,8 +2,7 @@ package io.raftmq.broker.monitor.export;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.gateway.grpc.GrpcGateway;
-import io.raftmq.broker.gateway.remoting.RemotingGateway;
+import io.raftmq.broker.gateway.FrontEnds;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.monitor.stats.Stats;
 import io.raftmq.broker.net.WireServer;
@@ -21,16 +20,12 @@ import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * A running node as its operators see it.
  *
  * @param epoch of this process's registration; 0 while it has none
- * @param rocketMq empty while the gateway is off or has not started
- * @param grpc likewise
  */
 public record NodeView(
         BrokerConfig config,
@@ -46,8 +41,7 @@ public record NodeView(
         DiskPressure pressure,
         Stats stats,
         LongSupplier epoch,
-        Supplier<Optional<RemotingGateway>> rocketMq,
-        Supplier<Optional<GrpcGateway>> grpc) {
+        FrontEnds frontEnds) {
 
     /** What still stands between this node and serving; empty when it is ready. */
     public List<String> notReadyBecause() {
@@ -67,12 +61,7 @@ public record NodeView(
         if (!host.isCaughtUpWithMetadata()) {
             reasons.add("replicas assigned to this node have not started yet");
         }
-        if (config.rocketMq().isOn() && rocketMq.get().isEmpty()) {
-            reasons.add("the ports for RocketMQ clients are not open yet");
-        }
-        if (config.rocketMq().grpcPort() >= 0 && grpc.get().isEmpty()) {
-            reasons.add("the port for gRPC clients is not open yet");
-        }
+        frontEnds.all().forEach(front -> front.notReadyBecause().ifPresent(reasons::add));
         long leaderless = partitions.all().stream()
                 .filter(partition -> !hasLeader(partition) && !cannotBeFilled(partition))
                 .count();

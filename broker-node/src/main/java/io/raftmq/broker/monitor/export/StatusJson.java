@@ -3,15 +3,13 @@ package io.raftmq.broker.monitor.export;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftmq.broker.gateway.grpc.GrpcGateway;
-import io.raftmq.broker.gateway.remoting.RemotingGateway;
+import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.Build;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.RaftGroup;
 import java.util.Comparator;
-import java.util.Optional;
 
 /**
  * The answer of {@code /status}:
@@ -45,11 +43,9 @@ public final class StatusJson {
                                 .client()
                                 .advertisedOr(node.server().port()));
         status.put("raft", node.config().advertisedHost() + ":" + node.config().raftPort());
-        Optional<RemotingGateway> rocketMq = node.rocketMq().get();
-        status.put("namesrv", rocketMq.map(RemotingGateway::nameServerAddress).orElse(null));
-        status.put(
-                "rocketmq_broker", rocketMq.map(RemotingGateway::brokerAddress).orElse(null));
-        status.put("grpc", node.grpc().get().map(GrpcGateway::address).orElse(null));
+        for (FrontEnd<?> front : node.frontEnds().all()) {
+            front.forEachAddress((key, address) -> status.put(key, address.orElse(null)));
+        }
         status.put("feature_level", image.featureLevel());
         status.put("version", Build.CURRENT.fullVersion());
         status.putObject("metadata")

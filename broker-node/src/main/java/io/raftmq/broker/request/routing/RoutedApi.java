@@ -21,8 +21,6 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.store.GroupId;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +36,6 @@ public final class RoutedApi implements BrokerApi {
     private final ApiCounters counters;
     private final Supplier<MetadataImage> image;
     private final Function<GroupId, @Nullable LeaderHeard> localView;
-    private final Consumer<BiConsumer<GroupId, String>> dueChecks;
 
     /** @param localView the leader that this node's replica of a partition knows, if it has one */
     public RoutedApi(
@@ -49,8 +46,7 @@ public final class RoutedApi implements BrokerApi {
             RequestMemory memory,
             ApiCounters counters,
             Supplier<MetadataImage> image,
-            Function<GroupId, @Nullable LeaderHeard> localView,
-            Consumer<BiConsumer<GroupId, String>> dueChecks) {
+            Function<GroupId, @Nullable LeaderHeard> localView) {
         this.nodeId = nodeId;
         this.dispatcher = dispatcher;
         this.forwarder = new Forwarder(links, access);
@@ -58,7 +54,6 @@ public final class RoutedApi implements BrokerApi {
         this.counters = counters;
         this.image = image;
         this.localView = localView;
-        this.dueChecks = dueChecks;
     }
 
     @Override
@@ -101,11 +96,6 @@ public final class RoutedApi implements BrokerApi {
         return heard == null || heard.term() < known.term()
                 ? known.leader()
                 : now.nodeAt(heard.leader()).map(Node::id).orElse(known.leader());
-    }
-
-    @Override
-    public void findDueChecks(BiConsumer<GroupId, String> due) {
-        dueChecks.accept(due);
     }
 
     @Override

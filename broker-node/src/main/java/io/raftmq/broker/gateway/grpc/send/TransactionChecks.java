@@ -2,11 +2,11 @@ package io.raftmq.broker.gateway.grpc.send;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
-import io.raftmq.broker.api.Request;
-import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.common.TakenChecks;
 import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
@@ -16,13 +16,10 @@ import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.broker.gateway.grpc.session.ServerContext;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.MessageRecord;
-import io.raftmq.client.wire.RecordBatch;
-import io.raftmq.client.wire.proto.CheckTransactionsRequest;
-import io.raftmq.client.wire.proto.CheckTransactionsResponse;
 import io.raftmq.client.wire.proto.TransactionCheck;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,12 +29,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the producers that have a telemetry stream on this node about undecided transactions. Each round polls a topic's partitions
+ * Asks the producers that have a telemetry stream on this node about undecided transactions. Each round takes a topic's due checks
  * once for each user. A producer without a checker stays silent, so those that have sent half messages are preferred, and the
  * others are asked only in every third round.
  */
@@ -46,10 +45,10 @@ public final class TransactionChecks implements AutoCloseable {
     private static final long MIN_PERIOD_MS = 100;
     private static final long MAX_PERIOD_MS = 3_000;
     private static final int UNPROVEN_EVERY = 3;
-    private static final int MAX_CHECKS = 128;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerContext server;
+    private final DueChecks dueChecks;
     private final EventLoop loop;
     private final long periodMs;
     private volatile boolean open = true;
@@ -59,8 +58,9 @@ public final class TransactionChecks implements AutoCloseable {
 
     private record Candidate(Audience audience, Client client, boolean sentHalf) {}
 
-    public TransactionChecks(ServerContext server) {
+    public TransactionChecks(ServerContext server, DueChecks dueChecks) {
         this.server = server;
+        this.dueChecks = dueChecks;
         this.loop = server.node().loops().next();
         long interval =
                 server.node().config().rocketMq().transactionCheckInterval().toMillis();
@@ -87,7 +87,7 @@ public final class TransactionChecks implements AutoCloseable {
         var unused = Futures.all(server.clients().stream()
                         .map(client -> CompletableFuture.supplyAsync(() -> candidates(client), client.loop()))
                         .toList())
-                .thenComposeAsync(found -> FanOut.each(choose(found, unprovenToo), loop, this::checkTopic), loop)
+                .thenComposeAsync(found -> checkAll(choose(found, unprovenToo)), loop)
                 .whenComplete((done, thrown) -> start());
     }
 
@@ -119,16 +119,27 @@ public final class TransactionChecks implements AutoCloseable {
         return List.copyOf(chosen.values());
     }
 
-    private CompletableFuture<List<Boolean>> checkTopic(Candidate producer) {
+    private CompletableFuture<List<List<Boolean>>> checkAll(List<Candidate> producers) {
+        return producers.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : dueChecks
+                        .inCluster()
+                        .thenComposeAsync(due -> FanOut.each(producers, loop, each -> checkTopic(each, due)), loop);
+    }
+
+    private CompletableFuture<List<Boolean>> checkTopic(Candidate producer, Predicate<GroupId> due) {
         Client client = producer.client;
         Topic topic = client.image().topic(producer.audience.topic).orElse(null);
         if (topic == null) {
             return CompletableFuture.completedFuture(List.of());
         }
+        List<Integer> partitions = IntStream.range(0, topic.partitions())
+                .filter(partition -> due.test(new GroupId(topic.uid(), partition)))
+                .boxed()
+                .toList();
         return CompletableFuture.completedFuture(topic)
                 .thenComposeAsync(
-                        same -> FanOut.partitions(
-                                topic.partitions(), client.loop(), partition -> check(client, topic, partition)),
+                        same -> FanOut.each(partitions, client.loop(), partition -> check(client, topic, partition)),
                         client.loop());
     }
 
@@ -138,21 +149,15 @@ public final class TransactionChecks implements AutoCloseable {
         if (stream == null || !stream.isReady() || !client.maySendTo(topic.name())) {
             return CompletableFuture.completedFuture(false);
         }
-        CheckTransactionsRequest request = CheckTransactionsRequest.newBuilder()
-                .setTopicUid(topic.uid())
-                .setPartition(partition)
-                .setProducerGroup(topic.name())
-                .setMaxChecks(MAX_CHECKS)
-                .build();
-        return client.call(Request.of(ApiKey.CHECK_TRANSACTIONS, request)
-                        .withTimeout(TIMEOUT)
-                        .retryingFor(Duration.ZERO))
-                .thenCompose(response -> response.header().getChecksCount() == 0
+        return client.call(TakenChecks.request(new GroupId(topic.uid(), partition), topic.name())
+                        .withTimeout(TIMEOUT))
+                .thenApply(TakenChecks::new)
+                .thenCompose(taken -> taken.checks().isEmpty()
                         ? CompletableFuture.completedFuture(List.<TelemetryCommand>of())
-                        : server.workers().run(() -> commands(topic, partition, response), client.loop()))
+                        : server.workers().run(() -> commands(topic, partition, taken), client.loop()))
                 .thenCompose(commands -> {
                     commands.forEach(stream::write);
-                    return commands.size() == MAX_CHECKS
+                    return commands.size() == TakenChecks.MAX_CHECKS
                             ? check(client, topic, partition)
                             : CompletableFuture.completedFuture(true);
                 })
@@ -165,26 +170,12 @@ public final class TransactionChecks implements AutoCloseable {
                 });
     }
 
-    private static List<TelemetryCommand> commands(
-            Topic topic, int partition, Response<CheckTransactionsResponse> response) {
+    private static List<TelemetryCommand> commands(Topic topic, int partition, TakenChecks taken) {
         DeliveredMessages messages = new DeliveredMessages(
                 Resource.newBuilder().setName(topic.name()).build(), topic.uid(), partition);
         List<TelemetryCommand> commands = new ArrayList<>();
-        int decodedBatch = -1;
-        List<MessageRecord> decoded = List.of();
-        for (TransactionCheck check : response.header().getChecksList()) {
-            if (check.getBatch() != decodedBatch) {
-                decodedBatch = check.getBatch();
-                int start = response.header().getBatchBytesList().stream()
-                        .limit(decodedBatch)
-                        .mapToInt(Integer::intValue)
-                        .sum();
-                decoded = RecordBatch.read(response.payload()
-                                .duplicate()
-                                .position(response.payload().position() + start))
-                        .messages();
-            }
-            MessageRecord half = decoded.get(check.getSlot());
+        for (TransactionCheck check : taken.checks()) {
+            MessageRecord half = taken.message(check);
             Handle id = new Handle(Handle.Kind.TRANSACTION, topic.uid(), partition, check.getId(), check.getCheck());
             commands.add(TelemetryCommand.newBuilder()
                     .setStatus(Statuses.OK)

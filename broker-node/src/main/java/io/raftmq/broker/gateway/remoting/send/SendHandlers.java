@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 
@@ -7,7 +8,7 @@ import io.raftmq.broker.gateway.remoting.session.CommandTable;
 public final class SendHandlers {
     private SendHandlers() {}
 
-    public static void register(CommandTable table, GatewayContext context) {
+    public static void register(CommandTable table, GatewayContext context, DueChecks due) {
         SendHandler send = new SendHandler(context);
         table.register(SendHeader.SEND_MESSAGE, send);
         table.register(SendHeader.SEND_MESSAGE_V2, send);
@@ -18,6 +19,6 @@ public final class SendHandlers {
         ReplyHandler reply = new ReplyHandler(context);
         table.register(ReplyHandler.SEND_REPLY_MESSAGE, reply);
         table.register(ReplyHandler.SEND_REPLY_MESSAGE_V2, reply);
-        TransactionChecks.start(context);
+        due.onDueHere(new TransactionChecks(context)::onDue);
     }
 }

@@ -3,9 +3,8 @@ package io.raftmq.broker.gateway.remoting.send;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
-import io.raftmq.broker.api.Request;
-import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.TakenChecks;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -13,11 +12,6 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
-import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.MessageRecord;
-import io.raftmq.client.wire.RecordBatch;
-import io.raftmq.client.wire.proto.CheckTransactionsRequest;
-import io.raftmq.client.wire.proto.CheckTransactionsResponse;
 import io.raftmq.client.wire.proto.TransactionCheck;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
@@ -45,8 +39,6 @@ import org.slf4j.LoggerFactory;
 final class TransactionChecks {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionChecks.class);
     private static final int CODE = 39;
-    private static final Duration PERIOD = Duration.ofMillis(250);
-    private static final int MAX_CHECKS = 128;
 
     /** Partitions and groups with checks in flight. */
     private static final int MAX_RUNNING = 32;
@@ -61,18 +53,13 @@ final class TransactionChecks {
 
     private record Due(GroupId partition, String group) {}
 
-    private TransactionChecks(GatewayContext context) {
+    TransactionChecks(GatewayContext context) {
         this.context = context;
         this.loop = context.node().loops().next();
     }
 
-    static void start(GatewayContext context) {
-        TransactionChecks checks = new TransactionChecks(context);
-        context.every(PERIOD, checks.loop, () -> context.node().api().findDueChecks(checks::onDue));
-    }
-
     /** On the partition's loop. */
-    private void onDue(GroupId partition, String group) {
+    void onDue(GroupId partition, String group) {
         if (context.open().getAsBoolean()) {
             loop.execute(() -> enqueue(new Due(partition, group)));
         }
@@ -142,48 +129,36 @@ final class TransactionChecks {
                 return CompletableFuture.completedFuture(true);
             }
         }
-        CheckTransactionsRequest request = CheckTransactionsRequest.newBuilder()
-                .setTopicUid(topic.uid())
-                .setPartition(due.partition().partition())
-                .setProducerGroup(due.group())
-                .setMaxChecks(MAX_CHECKS)
-                .build();
         return context.node()
                 .api()
                 .call(
                         context.node().admittedCaller(loop, context.open(), principal),
-                        Request.of(ApiKey.CHECK_TRANSACTIONS, request).retryingFor(Duration.ZERO))
-                .thenCompose(response -> new Delivery(topic, due, response, producers).from(0));
+                        TakenChecks.request(due.partition(), due.group()))
+                .thenCompose(response -> new Delivery(topic, due, new TakenChecks(response), producers).from(0));
     }
 
     /** Sends the checks of one response in turn, so that only one batch is decompressed at a time. */
     private final class Delivery {
         private final Topic topic;
         private final Due due;
-        private final Response<CheckTransactionsResponse> response;
+        private final TakenChecks taken;
         private final ArrayDeque<Registration> producers;
-        private int decodedBatch = -1;
-        private List<MessageRecord> decoded = List.of();
 
-        Delivery(
-                Topic topic,
-                Due due,
-                Response<CheckTransactionsResponse> response,
-                ArrayDeque<Registration> producers) {
+        Delivery(Topic topic, Due due, TakenChecks taken, ArrayDeque<Registration> producers) {
             this.topic = topic;
             this.due = due;
-            this.response = response;
+            this.taken = taken;
             this.producers = producers;
         }
 
         /** A producer that cannot be reached is skipped. If none is left, the remaining checks are due again after their interval. */
         CompletableFuture<Boolean> from(int index) {
-            if (index == response.header().getChecksCount() || producers.isEmpty()) {
+            if (index == taken.checks().size() || producers.isEmpty()) {
                 return CompletableFuture.completedFuture(true);
             }
             Registration producer = producers.remove();
             return context.relay()
-                    .send(producer, request(response.header().getChecks(index), producer), Duration.ZERO)
+                    .send(producer, request(taken.checks().get(index), producer), Duration.ZERO)
                     .handle((sent, thrown) -> thrown == null && sent.code() == ResponseCode.SUCCESS)
                     .thenComposeAsync(
                             sent -> {
@@ -203,7 +178,7 @@ final class TransactionChecks {
                     due.partition().partition(),
                     check.getId(),
                     true);
-            FoundMessage half = new FoundMessage(topic, place, check.getStoreTimeMs(), message(check));
+            FoundMessage half = new FoundMessage(topic, place, check.getStoreTimeMs(), taken.message(check));
             Map<String, String> added = Map.of(
                     HalfMessages.PRODUCER_GROUP,
                     due.group(),
@@ -220,19 +195,6 @@ final class TransactionChecks {
                                     "transactionId", half.uniqueKey(),
                                     "offsetMsgId", place.id().messageId(writer.broker())))
                     .withBody(writer.write(place, half.storeTimeMs(), half.message(), added));
-        }
-
-        private MessageRecord message(TransactionCheck check) {
-            if (check.getBatch() != decodedBatch) {
-                int start = response.payload().position();
-                for (int i = 0; i < check.getBatch(); i++) {
-                    start += response.header().getBatchBytes(i);
-                }
-                decoded = RecordBatch.read(response.payload().duplicate().position(start))
-                        .messages();
-                decodedBatch = check.getBatch();
-            }
-            return decoded.get(check.getSlot());
         }
     }
 }

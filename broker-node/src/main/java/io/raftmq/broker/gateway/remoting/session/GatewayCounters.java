@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.LongAdder;
  * @param malformed connections closed because of an unreadable frame
  * @param omittedProperties properties of native messages that RocketMQ's format cannot carry
  * @param subscriptionConflicts times that the members of a group began to differ in their subscriptions to a topic
- * @param conflictSkipped stays 0; its metric is kept for existing dashboards
  */
 public record GatewayCounters(
         AtomicInteger connections,
@@ -17,16 +16,8 @@ public record GatewayCounters(
         LongAdder refused,
         LongAdder malformed,
         LongAdder omittedProperties,
-        LongAdder subscriptionConflicts,
-        LongAdder conflictSkipped) {
+        LongAdder subscriptionConflicts) {
     public GatewayCounters() {
-        this(
-                new AtomicInteger(),
-                new LongAdder(),
-                new LongAdder(),
-                new LongAdder(),
-                new LongAdder(),
-                new LongAdder(),
-                new LongAdder());
+        this(new AtomicInteger(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 }

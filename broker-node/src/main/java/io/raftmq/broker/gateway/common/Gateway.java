@@ -1,0 +1,16 @@
+package io.raftmq.broker.gateway.common;
+
+import io.raftmq.client.wire.proto.ClientInfo;
+import java.io.IOException;
+import java.util.List;
+
+/** Serves another protocol on ports of its own. */
+public interface Gateway extends AutoCloseable {
+    /** Accepts connections from now on. */
+    void start() throws IOException;
+
+    List<ClientInfo> clients();
+
+    /** Open connections. */
+    int connections();
+}
