@@ -31,7 +31,7 @@ final class GroupMetrics {
                 lags.merge(group, progress.backlog().lag(), Long::sum);
             }
         }));
-        gauge(to, "raftmq_group_lag", "Consumer lag: messages a group has not consumed" + FeatureCounts.LED_HERE, lags);
+        gauge(to, "raftmq_group_lag", "Consumer lag: messages a group has not consumed" + Meters.LED_HERE, lags);
 
         // An alert sees no increase in a series that appears with its first loss.
         SkippedMessages skipped = node.counters().skipped();

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the metrics whose label sets change: by topic, group, API, peer and protocol. Blocks for a bounded time. */
+/** Collects the histograms, and the metrics whose label sets change: by topic, group, API, peer and protocol. Blocks for a bounded time. */
 final class LabeledMetrics implements MultiCollector {
     private static final Logger LOG = LoggerFactory.getLogger(LabeledMetrics.class);
     private static final int WAIT_SECONDS = 2;
@@ -37,6 +37,7 @@ final class LabeledMetrics implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         Families families = new Families();
+        addLatencies(families);
         addRequests(families);
         addElections(families);
         addRefusals(families);
@@ -87,7 +88,7 @@ final class LabeledMetrics implements MultiCollector {
         }
         to.gauge(
                 "raftmq_replica_lag_entries",
-                "Greatest lag of a node's replicas in Raft entries" + FeatureCounts.LED_HERE,
+                "Greatest lag of a node's replicas in Raft entries" + Meters.LED_HERE,
                 lags,
                 Long::doubleValue);
     }
@@ -102,6 +103,24 @@ final class LabeledMetrics implements MultiCollector {
                         Labels.of("port", "raft"),
                         certificates.raftExpiryMs()),
                 expiry -> expiry.isPresent() ? expiry.getAsLong() / 1_000.0 : Double.POSITIVE_INFINITY);
+    }
+
+    private void addLatencies(Families to) {
+        to.histogram(
+                "raftmq_send_seconds",
+                "Latency of successful sends from request to response, in partitions this node leads",
+                Map.of(Labels.EMPTY, node.counters().sends()),
+                Families.Histogram::of);
+        to.histogram(
+                "raftmq_log_write_seconds",
+                "Latency of CommitLog writes, including fsync where required",
+                Map.of(Labels.EMPTY, node.store().logWrites()),
+                Families.Histogram::of);
+        to.histogram(
+                "raftmq_timers_lateness_seconds",
+                "Lateness of each release of delayed messages, by its earliest message",
+                Map.of(Labels.EMPTY, node.counters().timers().lateness()),
+                Families.Histogram::of);
     }
 
     private void addRequests(Families to) {

@@ -1,13 +1,9 @@
 package io.raftmq.broker.monitor.export;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.partition.model.group.LaneCounts;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /** The node's metrics, read when they are asked for; few, and named after what they count. */
@@ -16,223 +12,137 @@ public final class NodeMetrics implements AutoCloseable {
     private final JvmMetrics jvm = new JvmMetrics(registry);
 
     public NodeMetrics(NodeView node) {
-        count(
-                "raftmq.stored.messages",
-                "Messages stored by partitions this node leads",
-                node,
-                n -> n.counters().storedMessages());
-        count(
-                "raftmq.stored.bytes",
-                "Bytes of batches stored by partitions this node leads",
-                node,
-                n -> n.counters().storedBytes());
-        count(
-                "raftmq.served.bytes",
-                "Bytes of batches sent to consumers",
-                node,
-                n -> n.counters().servedBytes());
-        DurationMetrics.register(
-                registry,
-                "raftmq_send_seconds",
-                "Latency of successful sends from request to response, in partitions this node leads",
-                node.counters().sends());
-        DurationMetrics.register(
-                registry,
-                "raftmq_log_write_seconds",
-                "Latency of CommitLog writes, including fsync where required",
-                node.store().logWrites());
-        DurationMetrics.register(
-                registry,
-                "raftmq_timers_lateness_seconds",
-                "Lateness of each release of delayed messages, by its earliest message",
-                node.counters().timers().lateness());
+        Meters meters = new Meters(registry, "raftmq.", "");
+        meters.count(
+                "stored.messages", "Messages stored by partitions this node leads", node.counters()::storedMessages);
+        meters.count(
+                "stored.bytes", "Bytes of batches stored by partitions this node leads", node.counters()::storedBytes);
+        meters.count("served.bytes", "Bytes of batches sent to consumers", node.counters()::servedBytes);
         registry.getPrometheusRegistry().register(new LabeledMetrics(node));
-        CapacityMetrics.register(registry, node);
-        TransactionMetrics.register(registry, node);
-        count(
-                "raftmq.damaged.reads",
+        CapacityMetrics.register(meters, node);
+        FeatureMetrics.register(meters, node);
+        StoreMetrics.register(meters, node);
+        meters.count(
+                "damaged.reads",
                 "Reads refused because stored bytes failed their CRC check",
-                node,
-                n -> n.counters().damagedReads());
-        count(
-                "raftmq.partition.refused",
+                node.counters()::damagedReads);
+        meters.count(
+                "partition.refused",
                 "Requests refused by a partition's limits (backpressure)",
-                node,
-                n -> n.counters().refused());
-        count(
-                "raftmq.expired.messages",
+                node.counters()::refused);
+        meters.count(
+                "expired.messages",
                 "Messages not delivered to a group because their time to live expired",
-                node,
-                n -> n.counters().expired());
-        count(
-                "raftmq.timers.fired",
+                node.counters()::expired);
+        meters.count(
+                "timers.fired",
                 "Delayed messages released to their queue",
-                node,
-                n -> n.counters().timers().firedMessages());
-        count(
-                "raftmq.timers.cancelled",
+                node.counters().timers()::firedMessages);
+        meters.count(
+                "timers.cancelled",
                 "Delayed messages cancelled",
-                node,
-                n -> n.counters().timers().cancelledMessages());
-        count(
-                "raftmq.timers.full.chunks",
+                node.counters().timers()::cancelledMessages);
+        meters.count(
+                "timers.full.chunks",
                 "Timer releases that reached the batch limit",
-                node,
-                n -> n.counters().timers().fullChunks());
-        count(
-                "raftmq.timers.late.ms",
+                node.counters().timers()::fullChunks);
+        meters.count(
+                "timers.late.ms",
                 "Total lateness of delayed messages, in milliseconds",
-                node,
-                n -> n.counters().timers().lateMs());
-        gauge(
-                "raftmq.timers.late.most.ms",
+                node.counters().timers()::lateMs);
+        meters.gauge(
+                "timers.late.most.ms",
                 "Maximum lateness of a delayed message since startup",
-                node,
-                n -> n.counters().timers().mostLateMs());
-        gauge(
-                "raftmq.timers.pending",
+                node.counters().timers()::mostLateMs);
+        meters.gauge(
+                "timers.pending",
                 "Delayed messages not yet due, in partitions this node leads",
-                node,
-                NodeMetrics::pendingTimers);
-        count(
-                "raftmq.carried.bytes",
+                () -> pendingTimers(node));
+        meters.count(
+                "carried.bytes",
                 "Bytes of batches rewritten at the log's end because they are still referenced",
-                node,
-                n -> n.counters().timers().carriedBytes());
-        count(
-                "raftmq.net.requests",
-                "Requests received",
-                node,
-                n -> n.server().counters().requests());
-        count(
-                "raftmq.net.refused",
+                node.counters().timers()::carriedBytes);
+        meters.count("net.requests", "Requests received", node.server().counters()::requests);
+        meters.count(
+                "net.refused",
                 "Requests and connections refused by the node's limits (backpressure)",
-                node,
-                n -> n.server().counters().refused());
-        count(
-                "raftmq.net.malformed",
+                node.server().counters()::refused);
+        meters.count(
+                "net.malformed",
                 "Connections closed because of a protocol error",
-                node,
-                n -> n.server().counters().malformed());
-        count(
-                "raftmq.access.logins",
-                "Successful logins",
-                node,
-                n -> n.access().counters().logins());
-        count(
-                "raftmq.access.logins.failed",
+                node.server().counters()::malformed);
+        meters.count("access.logins", "Successful logins", node.access().counters()::logins);
+        meters.count(
+                "access.logins.failed",
                 "Logins that failed because of a wrong user name or password",
-                node,
-                n -> n.access().counters().failedLogins());
-        count(
-                "raftmq.access.refused",
+                node.access().counters()::failedLogins);
+        meters.count(
+                "access.refused",
                 "Requests refused as unauthenticated or unauthorized",
-                node,
-                n -> n.access().counters().refused());
-        FilterMetrics.register(registry, node.counters().filters());
-        count(
-                "raftmq.dedupe.repeats",
+                node.access().counters()::refused);
+        meters.count(
+                "dedupe.repeats",
                 "Messages not stored because their dedupe key was a duplicate",
-                node,
-                n -> n.counters().repeatedMessages());
-        count(
-                "raftmq.quota.refused.sends",
-                "Sends throttled by a quota",
-                node,
-                n -> n.quotas().refusedSends());
-        count(
-                "raftmq.quota.refused.receives",
-                "Receives and fetches throttled by a quota",
-                node,
-                n -> n.quotas().refusedReceives());
-        count(
-                "raftmq.catch.up.held.back.seconds",
+                node.counters()::repeatedMessages);
+        meters.count("quota.refused.sends", "Sends throttled by a quota", node.quotas()::refusedSends);
+        meters.count(
+                "quota.refused.receives", "Receives and fetches throttled by a quota", node.quotas()::refusedReceives);
+        meters.count(
+                "catch.up.held.back.seconds",
                 "Seconds for which catch-up reads were throttled in favor of producers",
-                node,
-                n -> n.counters().heldBackSeconds());
-        DirectReadMetrics.register(registry, node);
-        ScrubMetrics.register(registry, node.store().scrubber());
+                node.counters()::heldBackSeconds);
         BuildMetrics.register(registry);
-        MachineMetrics.register(registry, node);
-        StateCheckMetrics.register(registry, node);
-        ClaimMetrics.register(registry, node.counters().claims());
-        StoryMetrics.register(registry, node.counters().stories());
-        RetryMetrics.register(registry, node);
-        ReplicaMetrics.register(registry, node);
+        ReplicaMetrics.register(meters, node);
         for (FrontEnd<?> front : node.frontEnds().all()) {
-            String prefix = "raftmq." + front.protocol() + ".";
-            gauge(prefix + "connections", "Open connections of " + front.clientName(), node, n -> front.connections());
+            String prefix = front.protocol() + ".";
+            meters.gauge(prefix + "connections", "Open connections of " + front.clientName(), front::connections);
             for (FrontEnd.Count each : front.counts()) {
-                count(
-                        prefix + each.name(),
-                        each.description(),
-                        node,
-                        n -> each.value().getAsLong());
+                meters.count(prefix + each.name(), each.description(), each.value()::getAsLong);
             }
         }
-        gauge(
-                "raftmq.net.connections",
-                "Open connections",
-                node,
-                n -> n.server().openConnections());
-        gauge(
-                "raftmq.net.request.bytes",
-                "Bytes of requests in flight",
-                node,
-                n -> n.server().requestBytes());
-        gauge(
-                "raftmq.partitions",
+        meters.gauge("net.connections", "Open connections", node.server()::openConnections);
+        meters.gauge("net.request.bytes", "Bytes of requests in flight", node.server()::requestBytes);
+        meters.gauge(
+                "partitions",
                 "Partitions with a replica on this node",
-                node,
-                n -> n.partitions().all().size());
-        gauge("raftmq.partitions.led", "Partitions this node leads", node, NodeMetrics::led);
-        gauge(
-                "raftmq.partitions.quarantined",
+                () -> node.partitions().all().size());
+        meters.gauge("partitions.led", "Partitions this node leads", () -> led(node));
+        meters.gauge(
+                "partitions.quarantined",
                 "Offline replicas: corrupt, or failed and waiting for a restart",
-                node,
-                n -> n.host().quarantined().size());
-        gauge(
-                "raftmq.requests.waiting",
+                () -> node.host().quarantined().size());
+        meters.gauge(
+                "requests.waiting",
                 "Requests in flight, in partitions this node leads",
-                node,
-                n -> n.partitions().all().stream()
+                () -> node.partitions().all().stream()
                         .mapToInt(partition -> partition.waitingRequests())
                         .sum());
-        gauge(
-                "raftmq.lanes.busy",
-                "FIFO message groups with outstanding messages",
-                node,
-                n -> lanes(n, LaneCounts::busy));
-        gauge(
-                "raftmq.lanes.blocked",
+        meters.gauge(
+                "lanes.busy", "FIFO message groups with outstanding messages", () -> lanes(node, LaneCounts::busy));
+        meters.gauge(
+                "lanes.blocked",
                 "FIFO message groups whose first message is in retry backoff",
-                node,
-                n -> lanes(n, LaneCounts::blocked));
-        gauge(
-                "raftmq.lanes.parked.messages",
+                () -> lanes(node, LaneCounts::blocked));
+        meters.gauge(
+                "lanes.parked.messages",
                 "Messages waiting for earlier messages of their FIFO message group",
-                node,
-                n -> lanes(n, LaneCounts::parked));
-        gauge(
-                "raftmq.disk.used.percent",
+                () -> lanes(node, LaneCounts::parked));
+        meters.gauge(
+                "disk.used.percent",
                 "Disk usage, or usage of the CommitLog's size limit if that is higher",
-                node,
-                n -> n.disk().usedPercent());
-        count(
-                "raftmq.state.flushes",
+                node.disk()::usedPercent);
+        meters.count(
+                "state.flushes",
                 "RocksDB flushes requested by the node",
-                node,
-                n -> n.store().stats().stateFlushes());
-        gauge(
-                "raftmq.log.bytes",
+                () -> node.store().stats().stateFlushes());
+        meters.gauge(
+                "log.bytes",
                 "Bytes of the CommitLog on disk",
-                node,
-                n -> n.store().stats().logBytes());
-        gauge(
-                "raftmq.metadata.index",
+                () -> node.store().stats().logBytes());
+        meters.gauge(
+                "metadata.index",
                 "Raft index of the last metadata entry applied on this node",
-                node,
-                n -> n.meta().image().index());
+                () -> node.meta().image().index());
     }
 
     /** All of them, as Prometheus reads them. */
@@ -264,13 +174,5 @@ public final class NodeMetrics implements AutoCloseable {
         return node.partitions().all().stream()
                 .mapToLong(partition -> of.applyAsLong(partition.laneCounts()))
                 .sum();
-    }
-
-    private void count(String name, String description, NodeView node, ToDoubleFunction<NodeView> value) {
-        FunctionCounter.builder(name, node, value).description(description).register((MeterRegistry) registry);
-    }
-
-    private void gauge(String name, String description, NodeView node, ToDoubleFunction<NodeView> value) {
-        Gauge.builder(name, node, value).description(description).register(registry);
     }
 }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.monitor.export;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Partition;
@@ -15,25 +13,21 @@ final class ReplicaMetrics {
 
     private ReplicaMetrics() {}
 
-    static void register(MeterRegistry registry, NodeView node) {
-        Gauge.builder("raftmq.partitions.under.replicated", node, ReplicaMetrics::underReplicated)
-                .description("Partitions this node leads that have a missing, offline or lagging replica")
-                .register(registry);
-        Gauge.builder("raftmq.partitions.leaderless", node, NodeView::leaderless)
-                .description("Partitions whose replica on this node has no known leader")
-                .register(registry);
-        Gauge.builder(
-                        "raftmq.partitions.limit",
-                        node,
-                        n -> n.host().replicaLimit().limit())
-                .description("Partition replicas this node can hold")
-                .register(registry);
-        Gauge.builder(
-                        "raftmq.partitions.over.limit",
-                        node,
-                        n -> n.host().replicaLimit().waiting().size())
-                .description("Replicas assigned to this node but not started because of its replica limit")
-                .register(registry);
+    static void register(Meters meters, NodeView node) {
+        meters.gauge(
+                "partitions.under.replicated",
+                "Partitions this node leads that have a missing, offline or lagging replica",
+                () -> underReplicated(node));
+        meters.gauge(
+                "partitions.leaderless", "Partitions whose replica on this node has no known leader", node::leaderless);
+        meters.gauge(
+                "partitions.limit",
+                "Partition replicas this node can hold",
+                () -> node.host().replicaLimit().limit());
+        meters.gauge(
+                "partitions.over.limit",
+                "Replicas assigned to this node but not started because of its replica limit",
+                () -> node.host().replicaLimit().waiting().size());
     }
 
     private static double underReplicated(NodeView node) {

@@ -33,7 +33,7 @@ final class SpaceMetrics {
         EarlyDeletions deletions = node.counters().earlyDeletions();
         to.counter(
                 "raftmq_disk_deleted_messages",
-                "Messages deleted for lack of space before their retention ended" + FeatureCounts.LED_HERE,
+                "Messages deleted for lack of space before their retention ended" + Meters.LED_HERE,
                 Map.of(
                         Labels.of("consumed", "true"),
                         deletions.consumed(),
@@ -48,7 +48,7 @@ final class SpaceMetrics {
                         lost.put(Labels.of("topic", row.getTopic(), "group", row.getGroup()), row.getUnconsumed()));
         to.counter(
                 "raftmq_disk_lost_messages",
-                "Messages deleted for lack of space before the group consumed them" + FeatureCounts.LED_HERE,
+                "Messages deleted for lack of space before the group consumed them" + Meters.LED_HERE,
                 lost,
                 Long::doubleValue);
     }

@@ -1,6 +1,6 @@
 package io.raftmq.broker.monitor.export;
 
-import static io.raftmq.broker.monitor.export.FeatureCounts.LED_HERE;
+import static io.raftmq.broker.monitor.export.Meters.LED_HERE;
 
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftmq.broker.metrics.PartitionCounters;
