@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.gateway.common.DueChecks;
+import io.raftmq.broker.gateway.common.GatewayPeers;
+import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.LocalTransaction;
@@ -25,6 +28,7 @@ import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.TransactionResult;
 import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.store.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +44,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -90,6 +95,32 @@ class TransactionsTest {
             assertThat(client.admin().openTransactions("plain", "", 10)).isEmpty();
             assertThat(producer.stats()).isEqualTo(new TransactionProducer.Stats(10, 5, 5, 0, 0, 0));
         }
+    }
+
+    @Test
+    void anotherNodeLearnsExactlyWhereChecksAreDue() throws Exception {
+        GroupId undecided = new GroupId(trio.createTopic("due", TopicSettings.getDefaultInstance()), 0);
+        TransactionProducerOptions options = TransactionProducerOptions.builder("due-group")
+                .topic("due")
+                .firstCheck(Duration.ofMillis(300))
+                .checkInterval(Duration.ofMillis(200))
+                .build();
+        try (RaftMqClient leaving = RaftMqClient.connect(trio.bootstrap());
+                TransactionProducer producer = leaving.transactionProducer(options, NOBODY_KNOWS)) {
+            producer.begin(List.of(message("due", 1)));
+        }
+        GatewayServices node = trio.node(1).services();
+        int noNode = -1; // so that it asks every node over the network
+        DueChecks checks = new DueChecks(noNode, new GatewayPeers(node.links(), node.api()::image), node.api()::image);
+
+        Nodes.await("only that partition is due", () -> {
+            Predicate<GroupId> due = checks.inCluster().join();
+            return due.test(undecided) && !due.test(new GroupId(undecided.topicUid(), 1));
+        });
+        client.admin()
+                .resolveTransaction(
+                        client.admin().openTransactions("due", "", 1).get(0).id(), TransactionDecision.ROLLBACK);
+        Nodes.await("it is no longer due", () -> !checks.inCluster().join().test(undecided));
     }
 
     @Test

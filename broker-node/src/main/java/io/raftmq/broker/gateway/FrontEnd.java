@@ -62,7 +62,7 @@ public final class FrontEnd<G extends Gateway> {
         created = factory.create(node, peers, checks);
     }
 
-    /** @param closeLater receives the gateway before it starts */
+    /** Passes the gateway to {@code closeLater}, and then starts it. */
     public void start(Consumer<Gateway> closeLater) throws IOException {
         G gateway = Objects.requireNonNull(created);
         closeLater.accept(gateway);

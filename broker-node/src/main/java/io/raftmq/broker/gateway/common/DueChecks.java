@@ -42,7 +42,7 @@ public final class DueChecks {
         this.images = images;
     }
 
-    /** @param scan reports each partition and producer group with a due check, later and on any thread */
+    /** Scans periodically. A scan reports each partition and producer group with a due check, later and on any thread. */
     public void start(Consumer<BiConsumer<GroupId, String>> scan, ScheduledExecutorService timer) {
         peers.register(REQUEST.getKindCase(), request -> CompletableFuture.completedFuture(report()));
         Runnable round = () -> {
@@ -56,7 +56,7 @@ public final class DueChecks {
         var unused = timer.scheduleWithFixedDelay(round, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** @param listener receives what each scan of this node finds, on the partition's loop; must not block */
+    /** The listener receives what each scan of this node finds, on the partition's loop, and must not block. */
     public void onDueHere(BiConsumer<GroupId, String> listener) {
         listeners.add(listener);
     }

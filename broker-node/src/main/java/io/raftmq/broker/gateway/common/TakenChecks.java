@@ -32,8 +32,7 @@ public final class TakenChecks {
                 .setProducerGroup(producerGroup)
                 .setMaxChecks(MAX_CHECKS)
                 .build();
-        return Request.of(ApiKey.CHECK_TRANSACTIONS, request)
-                .retryingFor(Duration.ZERO);
+        return Request.of(ApiKey.CHECK_TRANSACTIONS, request).retryingFor(Duration.ZERO);
     }
 
     public List<TransactionCheck> checks() {

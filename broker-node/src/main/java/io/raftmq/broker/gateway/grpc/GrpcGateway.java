@@ -16,7 +16,6 @@ import io.raftmq.broker.gateway.grpc.session.ServerContext;
 import io.raftmq.client.wire.proto.ClientInfo;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +28,8 @@ public final class GrpcGateway implements Gateway {
     private final ServerContext context;
     private final Methods methods = new Methods();
     private final TransactionChecks checks;
-    private volatile @Nullable GrpcServer server;
+    private @Nullable GrpcServer server;
+    private volatile String address = "";
 
     public GrpcGateway(GatewayServices node, DueChecks due) {
         context = new ServerContext(node);
@@ -48,8 +48,9 @@ public final class GrpcGateway implements Gateway {
     public synchronized void start() throws IOException {
         BrokerConfig config = context.node().config();
         server = listen(config.rocketMq());
+        address = config.advertisedHost() + ":" + server.port();
         checks.start();
-        LOG.info("node {}: listens for RocketMQ's gRPC clients at {}", config.nodeId(), address());
+        LOG.info("node {}: listens for RocketMQ's gRPC clients at {}", config.nodeId(), address);
     }
 
     private GrpcServer listen(BrokerConfig.RocketMq settings) throws IOException {
@@ -67,8 +68,7 @@ public final class GrpcGateway implements Gateway {
 
     /** The endpoint for clients, as host:port. */
     public String address() {
-        return context.node().config().advertisedHost() + ":"
-                + Objects.requireNonNull(server).port();
+        return address;
     }
 
     /** One entry for each connection of a client. */

@@ -73,7 +73,7 @@ public final class Stats implements AutoCloseable {
     /** Starts sampling, and serves the traffic figures that RocketMQ's admin tools ask for. */
     public void start(GatewayPeers peers) {
         if (node.config().rocketMq().isOn()) {
-            var ticks = thread.scheduleAtFixedRate(
+            var unused = thread.scheduleAtFixedRate(
                     partitions::tickTraffic, TrafficSeries.TICK_SECONDS, TrafficSeries.TICK_SECONDS, TimeUnit.SECONDS);
             peers.register(GatewayRequest.KindCase.TRAFFIC, this::traffic);
         }

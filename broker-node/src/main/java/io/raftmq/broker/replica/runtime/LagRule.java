@@ -14,7 +14,7 @@ public record LagRule(boolean subscribed, boolean countsUnstarted, boolean retry
     /** For a group as if it subscribed to the topic. */
     public static final LagRule SUBSCRIBED = new LagRule(true, true, false);
 
-    /** @param group its name in the topic's partitions */
+    /** Takes a group by its name in the topic's partitions. */
     public static LagRule of(MetadataImage image, long topicUid, String group) {
         String topic = image.topic(topicUid).map(Topic::name).orElse("");
         return new LagRule(
