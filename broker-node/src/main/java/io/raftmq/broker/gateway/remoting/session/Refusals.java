@@ -17,7 +17,9 @@ public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
     private static final int QUERY_CONSUMER_OFFSET = 14;
-    private static final Duration AFTER_QUERY_TIMEOUT = Duration.ofSeconds(6);
+    private static final int SEND_BACK = 36;
+    private static final int GET_CONSUMER_LIST = 38;
+    private static final Duration AFTER_CLIENT_TIMEOUT = Duration.ofSeconds(6);
 
     private static final int FIRST_5X_VERSION = 413;
     private static final Set<Integer> ANSWERS =
@@ -26,17 +28,21 @@ public final class Refusals {
     private Refusals() {}
 
     /**
-     * How long after its request a response may be sent at the earliest. A 4.x client takes any error response to an offset query
-     * for "no offset" and skips its backlog. After a timeout (5 s) it asks again, so an error must arrive too late.
+     * How long after its request a response may be sent at the earliest. Some clients misread an error but handle a timeout (at most
+     * 5 s), so the error must arrive too late. A 4.x client takes it for "no offset" and skips its backlog. The Go client takes it for
+     * a stored retry and drops the message, or for an empty group and drops its queues.
      */
     static Duration notBefore(Command request, Command response) {
-        if (request.code() != QUERY_CONSUMER_OFFSET) {
-            return Duration.ZERO;
-        }
         boolean isTransient =
                 response.code() == ResponseCode.SYSTEM_BUSY || response.code() == ResponseCode.SERVICE_NOT_AVAILABLE;
-        boolean misread = request.version() < FIRST_5X_VERSION && !ANSWERS.contains(response.code());
-        return isTransient || misread ? AFTER_QUERY_TIMEOUT : Duration.ZERO;
+        boolean misread = switch (request.code()) {
+            case QUERY_CONSUMER_OFFSET ->
+                isTransient || (request.version() < FIRST_5X_VERSION && !ANSWERS.contains(response.code()));
+            case SEND_BACK -> response.code() != ResponseCode.SUCCESS && request.language().equals("GO");
+            case GET_CONSUMER_LIST -> isTransient && request.language().equals("GO");
+            default -> false;
+        };
+        return misread ? AFTER_CLIENT_TIMEOUT : Duration.ZERO;
     }
 
     static RefusedException memoryFull() {
