@@ -220,6 +220,111 @@ class ClassicDeliveryTest {
     }
 
     @Test
+    void everyNodeKnowsWhichOffsetsAreOfADeletedTopic() throws Exception {
+        String broadcast =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'caches','messageModel':'BROADCASTING','subscriptionDataSet':[{'topic':'prices'}]}]}";
+        create("prices", 2);
+        ClassicMember stopped = connect(1, "a", "caches", "prices");
+        stopped.ask(34, Map.of(), broadcast.formatted("a"));
+        assertThat(pull(registered(stopped, "caches"), 0).code()).isZero();
+        client.admin().deleteTopic("prices");
+        create("prices", MESSAGES);
+
+        ClassicMember restarted = connect(2, "a", "caches", "prices");
+        restarted.ask(34, Map.of(), broadcast.formatted("a"));
+        assertMoved(pull(restarted, 2), 0);
+        assertThat(pull(restarted, 0).code()).isZero();
+
+        ClassicMember again = connect(3, "a", "caches", "prices");
+        again.ask(34, Map.of(), broadcast.formatted("a"));
+        assertThat(pull(again, 2).code())
+                .as("now its offset is of the new topic")
+                .isZero();
+
+        ClassicMember added = connect(3, "b", "caches", "prices");
+        added.ask(34, Map.of(), broadcast.formatted("b"));
+        long end = decided(() -> added.ask(30, Map.of(), "")).number("offset");
+        assertThat(pull(added, end).code()).as("a new member starts at the end").isEqualTo(ResponseCode.PULL_NOT_FOUND);
+    }
+
+    @Test
+    void aLitePullConsumerCommitsToARecreatedTopicOnlyWhatItHasPolled() throws Exception {
+        ClassicMember lite = connect(1, "a", "polling", "polled");
+        lite.ask(
+                34,
+                Map.of(),
+                "{'clientID':'a','consumerDataSet':[{'groupName':'polling','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'polled'}]}]}");
+        registered(lite, "polling");
+        create("polled", 2);
+        connect(1, "b", "polling", "other").join();
+        Nodes.await(
+                "the next report identifies the topic that came after the subscription",
+                () -> cluster.node(1)
+                                .api()
+                                .image()
+                                .group("polling")
+                                .orElseThrow()
+                                .seen()
+                                .get("polled")
+                                .uid()
+                        != 0);
+        client.admin().deleteTopic("polled");
+        create("polled", MESSAGES);
+        Callable<Long> commit = () ->
+                decided(() -> lite.ask(15, Map.of("commitOffset", "2"), "")).number("offset");
+
+        assertThat(commit.call()).as("this node has not served its old pulls").isZero();
+        assertMoved(pull(lite, 2, "sysFlag", "20"), 0);
+        assertThat(pull(lite, 0, "sysFlag", "20").code()).isZero();
+        String cache =
+                "{'mqTable':{{'queueId':1,'topic':'polled'}:{'cachedMsgCount':0},{'queueId':0,'topic':'polled'}:{'cachedMsgCount':3,'cachedMsgMinOffset':%d}}}";
+        lite.runningInfo = cache.formatted(0);
+        pull(lite, MESSAGES, "sysFlag", "20");
+        assertThat(commit.call()).isZero();
+
+        lite.runningInfo = cache.formatted(2);
+        Nodes.await("the commit counts", () -> {
+            pull(lite, MESSAGES, "sysFlag", "20");
+            return commit.call() == 2;
+        });
+    }
+
+    @Test
+    void aStartTimeDoesNotApplyInAYoungQueue() throws Exception {
+        ClassicMember member = connect(1, "a", "since", TOPIC);
+        member.ask(
+                34,
+                Map.of(),
+                "{'clientID':'a','consumerDataSet':[{'groupName':'since','consumeFromWhere':'CONSUME_FROM_TIMESTAMP'}]}");
+        assertThat(decided(() -> member.ask(14, Map.of(), "")).number("offset", -1))
+                .isZero();
+    }
+
+    @Test
+    void nestedFiltersDoNotStallBesideAPullConsumer() throws Exception {
+        create("nested", 0);
+        String heartbeat =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'nested','consumeType':'%s','subscriptionDataSet':[{'topic':'nested','subString':'%s'}]}]}";
+        ClassicMember push = connect(1, "a", "nested", "nested");
+        ClassicMember puller = connect(1, "b", "nested", "nested");
+        push.ask(34, Map.of(), heartbeat.formatted("a", "CONSUME_PASSIVELY", "a"));
+        puller.ask(34, Map.of(), heartbeat.formatted("b", "CONSUME_ACTIVELY", "*"));
+        for (String tag : List.of("a", "b", "a")) {
+            send(push, 310, "nested", "TAGS\u0001" + tag);
+        }
+        long end = decided(() -> push.ask(30, Map.of(), "")).number("offset");
+
+        assertThat(pull(push, 0).number("nextBeginOffset")).isEqualTo(end);
+        Map<String, String> onlyB = Map.of("queueOffset", "0", "maxMsgNums", "32", "sysFlag", "4", "subscription", "b");
+        assertThat(decided(() -> puller.ask(11, onlyB, "")).number("nextBeginOffset"))
+                .isEqualTo(end);
+        decided(() -> puller.ask(15, Map.of("commitOffset", "" + end), ""));
+        assertThat(decided(() -> push.ask(14, Map.of(), "")).number("offset"))
+                .as("the pull consumer announces all tags, but has read only one")
+                .isZero();
+    }
+
+    @Test
     void aThrottledPullIsNoEmptyQueue() throws Exception {
         client.admin().setQuota(new Quota(Quota.Kind.GROUP, "slow", 0, 0, 1, 0));
         ClassicMember member = connect(1, "a", "slow", TOPIC).join();
@@ -308,8 +413,22 @@ class ClassicDeliveryTest {
         Nodes.await("it follows the commit", () -> a.pull(0).number("nextBeginOffset", 0) == 1);
 
         send(a, 310, retries, "RETRY_TOPIC\u0001other");
+        Nodes.await(
+                "both topics are registered",
+                () -> cluster.node(1)
+                        .api()
+                        .image()
+                        .group("turns")
+                        .filter(group -> group.sets().topics().contains("other"))
+                        .isPresent());
         b.leave();
-        assertThat(pull(a, 1).code()).isZero();
+        Nodes.await("it waits while the other restarts", () -> {
+            Command waiting = a.pull(1);
+            assertThat(waiting.body()).isEmpty();
+            return waiting.number("maxOffset", 0) >= 2;
+        });
+        b.ask(34, Map.of(), heartbeat.formatted("b", "other", retries));
+        assertThat(pull(b, 1).code()).isZero();
     }
 
     @Test

@@ -43,7 +43,10 @@ class ClassicGroupsTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
+        cluster = new TestCluster(
+                dir,
+                3,
+                Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "grpc.group-start", "latest"));
         uid = cluster.createTopic(TOPIC, 1);
         cluster.awaitPreferredLeader(uid);
         client = RaftMqClient.connect(

@@ -255,7 +255,7 @@ public enum Setting {
             "grpc.group-start",
             ValueKind.TEXT,
             "rocketmq",
-            "Where a new group of gRPC consumers starts. rocketmq: at the first message of a partition that has deleted none and holds under 1 GiB, and otherwise like latest. latest: at the time of its subscription."),
+            "Where a new group of gRPC consumers starts. rocketmq: at the first message of a partition that has deleted none and holds under 1 GiB, and otherwise like latest. latest: at the time of its subscription; a classic consumer's start time then applies in every partition too."),
 
     CLUSTER_INITIAL(
             "cluster.initial",

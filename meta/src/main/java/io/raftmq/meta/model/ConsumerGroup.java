@@ -174,21 +174,37 @@ public record ConsumerGroup(
 
     /** The same, but that it has seen all its topics, those it did not know of {@code now}. */
     public ConsumerGroup seeing(Function<String, TopicSeen> now) {
-        return seen.size() == subscriptions.size()
-                ? this
-                : new ConsumerGroup(
-                        name,
-                        mode,
-                        firstVersion,
-                        version,
-                        revision,
-                        subscriptions,
-                        seen(subscriptions, now),
-                        copyOf,
-                        classic,
-                        storedSets,
-                        takenOver,
-                        formerTopics);
+        return seen.size() == subscriptions.size() ? this : withSeen(seen(subscriptions, now));
+    }
+
+    /** The same, with the uids of the topics that were created after it subscribed. All their partitions stay awaited. */
+    public ConsumerGroup identifying(Function<String, TopicSeen> now) {
+        SortedMap<String, TopicSeen> all = new TreeMap<>(seen);
+        all.replaceAll((topic, then) ->
+                then.uid() == 0 ? new TopicSeen(now.apply(topic).uid(), 0) : then);
+        return withSeen(all);
+    }
+
+    /** Whether the group has known an earlier topic of that name. */
+    public boolean isRecreated(Topic topic) {
+        TopicSeen then = seen.get(topic.name());
+        return then != null && then.uid() != 0 && then.uid() != topic.uid();
+    }
+
+    private ConsumerGroup withSeen(SortedMap<String, TopicSeen> newSeen) {
+        return new ConsumerGroup(
+                name,
+                mode,
+                firstVersion,
+                version,
+                revision,
+                subscriptions,
+                newSeen,
+                copyOf,
+                classic,
+                storedSets,
+                takenOver,
+                formerTopics);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {

@@ -65,7 +65,8 @@ final class ClassicGroupRules {
             GroupRules.checkRoom(group, image);
         }
         if (request.hasMembers() && image.featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS) {
-            group = withFiltersInUse(group, request, image, memory, now);
+            group = withFiltersInUse(group, request, image, memory, now)
+                    .identifying(topic -> GroupRules.seen(image, topic));
         }
         if (known == null) {
             memory.members().created(name, now);

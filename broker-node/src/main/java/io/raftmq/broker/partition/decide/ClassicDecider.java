@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
+import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
@@ -16,15 +17,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The offsets and queue locks of classic groups. A change of a lock's holder is replicated. Renewals are only in this leader's
- * memory, so a new leader treats every lock as renewed when it took over.
- */
+/** The offsets and {@linkplain QueueLocks queue locks} of classic groups. */
 public final class ClassicDecider {
     /** Clients renew every 20 s, and stop consuming 30 s after the last renewal. */
     public static final long LOCK_MS = 60_000;
 
     private static final long PULL_COMMIT_MS = 1_000;
+    private static final int MAX_BROADCASTERS = 1_000;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -32,8 +31,7 @@ public final class ClassicDecider {
     private final OffsetReads reads;
     private final TakeoverDecider takeover;
 
-    /** By group, in {@link Now#leadingMs}. */
-    private final Map<String, Long> renewed = new HashMap<>();
+    private final QueueLocks locks = new QueueLocks();
 
     /** The groups whose filters read side by side. */
     private final Map<String, FilterPositions> splits = new HashMap<>();
@@ -67,52 +65,107 @@ public final class ClassicDecider {
     public Decision<ClassicQueue> decide(ClassicQueueRequest request, long version, Now now) {
         String name = request.getGroup();
         Decision.Refused<ClassicQueue> refused = Checks.first(pipeline.refused(), Checks.group(name));
+        if (refused == null && request.getAction() == ClassicAction.CLASSIC_RESUME) {
+            return resume(request, version, now);
+        }
+        if (refused == null && request.getAction() == ClassicAction.CLASSIC_LOCK) {
+            refused = Checks.within(
+                    "the client id's length", request.getClientId().length(), 1, 255);
+        }
         if (refused == null) {
             refused = takeover.toOffsets(name, ClassicQueue.EPOCH, version, now.groupMs());
         }
         if (refused != null) {
             return refused;
         }
-        ClassicQueue queue = find(name);
-        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue, now) : null;
-        var reader = new StaleCommits.Reader(
-                name, split == null ? 0 : request.getFilters().getOwn());
-        if (request.getMovedFrom() > 0) {
-            stale.moved(reader, request.getMovedFrom(), now.leadingMs());
-        } else if (request.getAction() == ClassicAction.CLASSIC_SEEK
-                && !request.getOnlyIfHolder()
-                && stale.ignores(reader, request.getOffset(), now.leadingMs())) {
-            return unchanged(name, queue, now);
+        // Whatever is stored drops expired locks: every new leader would count them as renewed.
+        ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue) : null;
+        if (request.getMovedFrom() > 0 && pipeline.keepsLedgers()) { // marks came with the same feature level
+            stale.moved(request);
+            queue = queue.with(
+                    queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
+            store(name, queue, version, now);
+        } else if (isInDoubt(request, queue)) {
+            if (stale.ignores(request, queue)) {
+                return pipeline.afterAll(
+                        split == null
+                                ? queue
+                                : split.view(queue, request.getFilters().getOwn(), false));
+            }
+            if (split == null || queue.offset() > queue.marks().movedFrom()) {
+                queue = queue.with(queue.marks().withMovedFrom(0));
+            }
+        } else if (queue.marks().movedFrom() > 0
+                && request.getAction() == ClassicAction.CLASSIC_QUERY
+                && !request.getConnection().isEmpty()) {
+            stale.queried(request);
         }
         if (split != null) {
             return decideSplit(request, split, queue, version, now);
         }
+        String client = request.getClientId();
         return switch (request.getAction()) {
-            case CLASSIC_QUERY -> unchanged(name, queue, now);
+            case CLASSIC_QUERY -> pipeline.afterAll(queue);
             case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
-            case CLASSIC_LOCK -> lock(name, request.getClientId(), queue, version, now);
-            case CLASSIC_UNLOCK ->
-                queue.holder().equals(request.getClientId())
-                        ? store(name, queue.heldBy(""), version, now)
-                        : unchanged(name, queue, now);
-            case UNRECOGNIZED -> Checks.refusal("unknown action " + request.getActionValue());
+            case CLASSIC_LOCK ->
+                store(name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
+            case CLASSIC_UNLOCK -> store(name, QueueLocks.release(queue, client), version, now);
+            case CLASSIC_RESUME, UNRECOGNIZED -> Checks.refusal("unknown action " + request.getActionValue());
         };
     }
 
-    private @Nullable FilterPositions split(String name, ClassicFilters filters, ClassicQueue queue, Now now) {
+    private static boolean isInDoubt(ClassicQueueRequest request, ClassicQueue queue) {
+        return queue.marks().movedFrom() > 0
+                && request.getAction() == ClassicAction.CLASSIC_SEEK
+                && !request.getOnlyIfHolder();
+    }
+
+    /** Whether an ignored commit is right if the application has polled what its client fetched. */
+    public boolean isDoubted(ClassicQueueRequest request, ClassicQueue outcome) {
+        return isInDoubt(request, outcome)
+                && !outcome.resetPending()
+                && request.getOffset() > outcome.offset()
+                && stale.isFetched(request);
+    }
+
+    /** A broadcasting client that has never read this queue must begin at its start. Where the list is incomplete, all are believed. */
+    private Decision<ClassicQueue> resume(ClassicQueueRequest request, long version, Now now) {
+        String name = request.getGroup();
+        ClassicQueue queue = find(name);
+        ClassicMarks marks = queue.marks().withBroadcaster(request.getClientId());
+        boolean complete = pipeline.keepsLedgers()
+                && marks.broadcasters().size() <= MAX_BROADCASTERS
+                && marks.fit()
+                && !takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH);
+        if (complete && !marks.equals(queue.marks())) {
+            long start = pipeline.view().head.logStart();
+            if (request.getOffset() > start) {
+                return pipeline.afterAll(queue.resetTo(start));
+            }
+            Decision<ClassicQueue> stored = store(name, queue.with(marks), version, now);
+            if (stored instanceof Decision.Refused) {
+                return stored;
+            }
+        }
+        return pipeline.afterAll(queue.resetSeen());
+    }
+
+    private @Nullable FilterPositions split(String name, ClassicFilters filters, ClassicQueue queue) {
+        if (!filters.getSplit() && !queue.marks().split()) {
+            return null;
+        }
         if (splits.size() > pipeline.limits().maxGroups()) {
             splits.keySet().removeIf(group -> opener.find(group) == null);
         }
-        FilterPositions split =
-                filters.getSplit() ? splits.computeIfAbsent(name, key -> new FilterPositions(queue)) : splits.get(name);
-        if (split != null) {
-            split.follow(queue, now.leadingMs());
-        }
+        FilterPositions split = splits.computeIfAbsent(name, key -> new FilterPositions(queue));
+        split.follow(queue);
         return split;
     }
 
     private Decision<ClassicQueue> decideSplit(
             ClassicQueueRequest request, FilterPositions split, ClassicQueue queue, long version, Now now) {
+        String name = request.getGroup();
         String client = request.getClientId();
         long own = request.getFilters().getOwn();
         boolean reader = split.isReader(client, own);
@@ -120,37 +173,40 @@ public final class ClassicDecider {
             // It may follow this filter's position, and later return to its former filter.
             split.dismiss(client);
         }
-        // A lock from before the split is replaced by that of its holder's filter.
-        ClassicQueue next = queue.holder().equals(client) ? queue.heldBy("") : queue;
+        ClassicQueue next = queue.with(queue.marks().withSplit(true));
         switch (request.getAction()) {
             case CLASSIC_LOCK -> {
-                if (own != 0) {
-                    split.lock(client, own, now.leadingMs());
+                if (own != 0 || queue.holder().equals(client)) {
+                    next = locks.take(name, next, client, own, now.leadingMs());
                 }
             }
-            case CLASSIC_UNLOCK -> split.unlock(client);
+            case CLASSIC_UNLOCK -> next = QueueLocks.release(next, client);
             case CLASSIC_ADVANCE, CLASSIC_SEEK -> {
+                if (own != 0 && !client.isEmpty() && queue.holder().equals(client)) {
+                    // A lock from before the split keeps all filters out, until it becomes that of its holder's filter.
+                    next = locks.take(name, next, client, own, now.leadingMs());
+                }
                 long start = pipeline.view().head.logStart();
                 long offset = Math.max(request.getOffset(), start);
                 if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
                     next = next.at(start);
                 } else if (reader
-                        && !split.isFenced(client, own)
+                        && QueueLocks.rival(next, client, own).isEmpty()
                         && (!request.getOnlyIfHolder()
-                                || split.view(own, false).holder().equals(client))
+                                || QueueLocks.holder(next, own).equals(client))
                         && (request.getAction() == ClassicAction.CLASSIC_SEEK || offset >= split.of(own))) {
                     if (isOutOfRange(request)) {
                         return outOfRange(request);
                     }
-                    next = next.at(split.commit(request.getFilters(), offset));
+                    next = next.at(split.commit(client, request.getFilters(), offset));
                 }
             }
             default -> {
-                return pipeline.afterAll(split.view(own, own != 0 && !reader && queue.offset() >= 0));
+                return pipeline.afterAll(split.view(queue, own, own != 0 && !reader && queue.offset() >= 0));
             }
         }
-        Decision<ClassicQueue> stored = store(request.getGroup(), next, version, now);
-        return stored instanceof Decision.Refused ? stored : pipeline.afterAll(split.view(own, false));
+        Decision<ClassicQueue> stored = store(name, next, version, now);
+        return stored instanceof Decision.Refused ? stored : pipeline.afterAll(split.view(next, own, false));
     }
 
     private boolean isOutOfRange(ClassicQueueRequest commit) {
@@ -175,46 +231,30 @@ public final class ClassicDecider {
             return store(name, queue.at(start), version, now);
         }
         if (request.getOnlyIfHolder() && !queue.holder().equals(request.getClientId())) {
-            return unchanged(name, queue, now);
+            return pipeline.afterAll(queue);
         }
         if (isOutOfRange(request)) {
             return outOfRange(request);
         }
-        splits.remove(name);
-        if (isFenced(name, request.getClientId(), queue, now)) {
-            return fenced(name, queue);
+        String rival = QueueLocks.rival(queue, request.getClientId(), QueueLocks.WHOLE_QUEUE);
+        if (!rival.isEmpty()) {
+            return fenced(name, rival);
         }
+        FilterPositions split = splits.remove(name);
         long offset = Math.max(request.getOffset(), start);
-        boolean ignored = switch (request.getAction()) {
-            case CLASSIC_ADVANCE -> queue.resetPending() || offset < queue.offset();
-            case CLASSIC_SEEK -> queue.resetPending();
-            default -> false;
-        };
-        // An expired lock is dropped here: every new leader would count it as renewed, and fence consumers that take no
-        // locks.
-        return ignored
-                ? unchanged(name, queue, now)
-                : store(
-                        name,
-                        shown(name, queue, now).at(offset),
-                        request.getAction() == ClassicAction.CLASSIC_OVERWRITE ? Committer.TOOL : Committer.CLASSIC,
-                        version,
-                        now);
-    }
-
-    private Decision<ClassicQueue> lock(String name, String client, ClassicQueue queue, long version, Now now) {
-        Decision.Refused<ClassicQueue> refused = Checks.within("the client id's length", client.length(), 1, 255);
-        if (refused != null) {
-            return refused;
+        if (request.getAction() == ClassicAction.CLASSIC_OVERWRITE) {
+            return store(name, queue.at(offset), Committer.TOOL, version, now);
         }
-        if (isFenced(name, client, queue, now)) {
-            return unchanged(name, queue, now);
+        ClassicQueue next = queue.with(queue.marks().withSplit(false));
+        if (queue.marks().split()
+                && queue.offset() != CommittedOffset.NONE
+                && (split == null || !split.isSoleReader(request.getClientId()))) {
+            // The split is over, and the client may have come this far with another filter.
+            next = next.resetTo(queue.offset());
         }
-        if (renewed.size() > pipeline.limits().maxGroups()) {
-            renewed.keySet().removeIf(group -> opener.find(group) == null);
-        }
-        renewed.put(name, now.leadingMs());
-        return store(name, queue.heldBy(client), version, now);
+        boolean ignored = next.resetPending()
+                || (request.getAction() == ClassicAction.CLASSIC_ADVANCE && offset < queue.offset());
+        return store(name, ignored ? next : next.at(offset), version, now);
     }
 
     /**
@@ -231,22 +271,42 @@ public final class ClassicDecider {
             return new Decision.Refused<>(ErrorCode.POSITION_RESET, "group " + name + " has had other consumers", 0);
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
-        ClassicQueue queue = busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
-        if (fence.getClassic().hasFilters()
-                && (fence.getClassic().getFilters().getSplit() || splits.containsKey(name))) {
-            return busy != null ? busy : checkSplitPull(name, fence.getClassic(), offset, queue, now);
+        ClassicQueue queue = locks.live(
+                name,
+                busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart())),
+                now.leadingMs());
+        ClassicPull pull = fence.getClassic();
+        boolean split = pull.hasFilters()
+                && (pull.getFilters().getSplit() || queue.marks().split());
+        if (split && busy != null) {
+            return busy;
         }
-        if (isFenced(name, fence.getClassic().getClientId(), queue, now)) {
-            return fenced(name, queue);
+        Decision.Refused<ClassicQueue> refused =
+                split ? checkSplitPull(name, pull, offset, queue, now) : checkWholePull(name, pull, offset, queue, now);
+        if (refused == null && queue.marks().movedFrom() > 0 && offset <= applied.head.endOffset()) {
+            stale.pulled(name, pull.getFilters().getOwn(), offset);
+            if (!split && busy == null && offset < queue.offset() && offset >= applied.head.logStart()) {
+                // Only a seek leads there, which also replaces the position that the client commits.
+                store(name, queue.with(queue.marks().withMovedFrom(0)), 0, now);
+            }
+        }
+        return refused;
+    }
+
+    private Decision.@Nullable Refused<ClassicQueue> checkWholePull(
+            String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
+        Decision.Refused<ClassicQueue> busy = pipeline.refused();
+        String rival = QueueLocks.rival(queue, pull.getClientId(), QueueLocks.WHOLE_QUEUE);
+        if (!rival.isEmpty()) {
+            return fenced(name, rival);
         }
         if (!queue.resetPending()) {
-            return fence.getClassic().getFromStart() && queue.offset() == CommittedOffset.NONE ? busy : null;
+            return pull.getFromStart() && queue.offset() == CommittedOffset.NONE ? busy : null;
         }
         if (busy != null) {
             return busy;
         }
-        if (offset != Math.max(queue.offset(), applied.head.logStart())
-                || fence.getClassic().getPrefetched()) {
+        if (offset != Math.max(queue.offset(), applied.head.logStart()) || pull.getPrefetched()) {
             return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
         }
         store(name, queue.resetSeen(), 0, now);
@@ -256,13 +316,14 @@ public final class ClassicDecider {
     /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
     private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(
             String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
-        FilterPositions split = split(name, pull.getFilters(), queue, now);
+        FilterPositions split = split(name, pull.getFilters(), queue);
         long own = pull.getFilters().getOwn();
         if (split == null || own == 0) {
             return null;
         }
-        if (split.isFenced(pull.getClientId(), own)) {
-            return fenced(name, split.view(own, false));
+        String rival = QueueLocks.rival(queue, pull.getClientId(), own);
+        if (!rival.isEmpty()) {
+            return fenced(name, rival);
         }
         if (split.isReader(pull.getClientId(), own)) {
             return null;
@@ -272,9 +333,7 @@ public final class ClassicDecider {
             return new Decision.Refused<>(
                     ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
         }
-        if (queue.resetPending()) {
-            store(name, queue.resetSeen(), 0, now);
-        }
+        store(name, queue.resetSeen().with(queue.marks().withSplit(true)), 0, now);
         split.admit(pull.getClientId(), own);
         return null;
     }
@@ -315,30 +374,9 @@ public final class ClassicDecider {
         }
     }
 
-    /** A client that reconnected is unknown until its next heartbeat, and may well be the holder. */
-    private boolean isFenced(String name, String client, ClassicQueue queue, Now now) {
-        return !client.isEmpty()
-                && isLocked(name, queue, now)
-                && !queue.holder().equals(client);
-    }
-
-    private boolean isLocked(String name, ClassicQueue queue, Now now) {
-        return !queue.holder().isEmpty() && now.leadingMs() - renewed.getOrDefault(name, 0L) < LOCK_MS;
-    }
-
-    private static Decision.Refused<ClassicQueue> fenced(String name, ClassicQueue queue) {
+    private static Decision.Refused<ClassicQueue> fenced(String name, String holder) {
         return new Decision.Refused<>(
-                ErrorCode.FENCED,
-                "client " + queue.holder() + " holds the lock of group " + name + " on this queue",
-                0);
-    }
-
-    private Decision<ClassicQueue> unchanged(String name, ClassicQueue queue, Now now) {
-        return pipeline.afterAll(shown(name, queue, now));
-    }
-
-    private ClassicQueue shown(String name, ClassicQueue queue, Now now) {
-        return isLocked(name, queue, now) ? queue : queue.heldBy("");
+                ErrorCode.FENCED, "client " + holder + " holds the lock of group " + name + " on this queue", 0);
     }
 
     private Decision<ClassicQueue> store(String name, ClassicQueue wanted, long version, Now now) {
@@ -347,7 +385,7 @@ public final class ClassicDecider {
 
     private Decision<ClassicQueue> store(String name, ClassicQueue wanted, Committer by, long version, Now now) {
         if (wanted.equals(find(name))) {
-            return unchanged(name, wanted, now);
+            return pipeline.afterAll(wanted);
         }
         long time = pipeline.time(now.groupMs());
         ConsumerGroup group = opener.findOrOpen(name, version, time);
@@ -360,7 +398,7 @@ public final class ClassicDecider {
         }
         return new Decision.Await<>(
                 reads.commit(group, wanted.offset(), by, new CommitOffset(group.number(), wanted.stored()), time),
-                shown(name, wanted, now));
+                wanted);
     }
 
     private ClassicQueue find(String name) {

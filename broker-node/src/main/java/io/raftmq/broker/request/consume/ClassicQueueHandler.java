@@ -61,12 +61,14 @@ final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
                 .setEndOffset(leader.machine().endOffset())
                 .setRetainedBytes(leader.machine().retainedBytes());
         long version = partitions.subscriptionVersion(request.getGroup());
+        var classic = leader.leader().classic();
         leader.settle(
                 call,
-                leader.leader().classic().decide(request, version, leader.classicNow()),
+                classic.decide(request, version, leader.classicNow()),
                 queue -> response.setOffset(queue.offset())
                         .setResetPending(queue.resetPending())
                         .setLockHolder(queue.holder())
+                        .setDoubted(classic.isDoubted(request, queue))
                         .build());
     }
 }

@@ -161,29 +161,120 @@ class ClassicDeciderTest {
         assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo("c");
     }
 
+    private ClassicQueue decide(ClassicQueueRequest.Builder request) {
+        return p.committed(p.leader.classic().decide(request.setGroup("g").build(), 1, now()));
+    }
+
+    private void move(long from, long to) {
+        reset(to);
+        decide(ClassicQueueRequest.newBuilder().setMovedFrom(from));
+        assertThat(pull("a", to, 0)).isNull();
+    }
+
     @Test
-    void commitsFromBeforeAMoveAreIgnored() {
-        for (boolean goesBack : new boolean[] {true, false}) {
-            reset(1);
-            p.committed(p.leader
-                    .classic()
-                    .decide(
-                            ClassicQueueRequest.newBuilder()
-                                    .setGroup("g")
-                                    .setMovedFrom(8)
-                                    .build(),
-                            1,
-                            now()));
-            assertThat(pull("a", 1, 0)).isNull();
-            assertThat(commit(CLASSIC_SEEK, 7)).isEqualTo(1);
-            assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);
-            if (goesBack) {
-                assertThat(commit(CLASSIC_SEEK, 3)).isEqualTo(3);
-            } else {
-                leadingMs += StaleCommits.DOUBT_MS;
-            }
-            assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(8);
+    void aCommitFromBeforeAMoveIsIgnoredAtAnyTimeAndByAnyLeader() {
+        move(8, 1);
+        assertThat(commit(CLASSIC_SEEK, 7)).isEqualTo(1);
+        leadingMs += 3_600_000;
+        assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);
+        failOver();
+        pull("a", 10, 0);
+        assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);
+
+        assertThat(commit(CLASSIC_SEEK, 3)).as("old commits never fall").isEqualTo(3);
+        failOver();
+        assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(8);
+    }
+
+    @Test
+    void commitsCountAgainOnceTheyFollowTheNewPulls() {
+        move(9, 1);
+        for (int offset = 2; offset <= 5; offset++) {
+            assertThat(commit(CLASSIC_SEEK, offset)).as("not pulled again yet").isEqualTo(1);
         }
+        pull("a", 9, 0);
+        assertThat(commit(CLASSIC_SEEK, 6)).isEqualTo(1);
+        assertThat(commit(CLASSIC_SEEK, 7)).isEqualTo(1);
+        assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(8);
+    }
+
+    @Test
+    void aConsumerThatStartsAfterAMoveIsBelieved() {
+        move(8, 1);
+        var restarted = ClassicQueueRequest.newBuilder().setConnection("new");
+        decide(restarted);
+        assertThat(decide(restarted.setAction(CLASSIC_SEEK).setOffset(8)).offset())
+                .isEqualTo(8);
+    }
+
+    @Test
+    void onlyASeekUndoesASkip() {
+        move(6, 10);
+        failOver();
+        pull("a", 10, 0);
+        for (int offset = 2; offset <= 6; offset++) {
+            assertThat(commit(CLASSIC_SEEK, offset)).isEqualTo(10);
+        }
+        pull("a", 4, 0);
+        assertThat(commit(CLASSIC_SEEK, 6)).isEqualTo(6);
+    }
+
+    private void splitWithOneFilterAhead() {
+        assertThat(mayPull("a", 1, 2)).isTrue();
+        split(CLASSIC_ADVANCE, "a", 1, 9);
+    }
+
+    private long commitAsOnlyFilter(int filter, long offset) {
+        return decide(ClassicQueueRequest.newBuilder()
+                        .setAction(CLASSIC_ADVANCE)
+                        .setClientId("a")
+                        .setOffset(offset)
+                        .setFilters(ClassicFilters.newBuilder().setOwn(filter)))
+                .offset();
+    }
+
+    @Test
+    void aFailoverAsASplitEndsSkipsNothing() {
+        splitWithOneFilterAhead();
+        failOver();
+
+        assertThat(commitAsOnlyFilter(2, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_ADVANCE, 9))
+                .as("through a node that never saw the split")
+                .isEqualTo(2);
+        assertThat(pull("a", 9, 0)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(pull("a", 2, 0)).isNull();
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(9);
+    }
+
+    @Test
+    void aSplitEndsWithoutRepeatsForTheFilterThatRemains() {
+        splitWithOneFilterAhead();
+        assertThat(commitAsOnlyFilter(1, 9)).isEqualTo(9);
+        assertThat(commit(CLASSIC_ADVANCE, 10)).isEqualTo(10);
+        assertThat(pull("a", 10, 0)).isNull();
+    }
+
+    @Test
+    void aLockHoldsWhenASplitBegins() {
+        lock("a");
+        assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo("a");
+        split(CLASSIC_ADVANCE, "a", 1, 0);
+        assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo("a");
+        assertThat(split(CLASSIC_LOCK, "b", 2, 0).holder()).isEqualTo("b");
+    }
+
+    @Test
+    void aFiltersLockOutlastsAResetAFailoverAndTheSplit() {
+        String holder = "a;=%\u0001 é";
+        split(CLASSIC_LOCK, holder, 1, 0);
+        reset(0);
+        failOver();
+        assertThat(split(CLASSIC_LOCK, "c", 1, 0).holder()).isEqualTo(holder);
+        assertThat(lock("c")).isNotEqualTo("c");
+
+        p.committed(decide(CLASSIC_UNLOCK, holder, 0));
+        assertThat(lock("c")).isEqualTo("c");
     }
 
     @Test

@@ -158,8 +158,8 @@ class ReadTest {
         List<MessageExt> received = collect(consumer);
         await("the late message", () -> bodies(received).contains("late"));
         topic.awaitConsumed(consumer);
-        // RocketMQ ignores the timestamp in a young queue.
-        assertThat(received).hasSize(Broker.isRaftMq() ? 1 : 2);
+        // The timestamp does not apply in a young queue.
+        assertThat(received).hasSize(2);
     }
 
     @Test

@@ -180,7 +180,7 @@ final class Cohorts {
     }
 
     /** Such a member can neither stand by nor be relied on to read for others. */
-    private static boolean choosesQueues(Member member) {
+    static boolean choosesQueues(Member member) {
         return !GroupAccess.isPush(member) && !member.consumer().getLitePull();
     }
 

@@ -81,7 +81,8 @@ final class CommitHandlers {
 
     private CompletableFuture<Long> query(Exchange exchange, String group, Topic topic) {
         int partition = exchange.request().integer("queueId");
-        ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition);
+        ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition)
+                .setConnection(exchange.connection().address());
         filters(exchange, group).ifPresent(request::setFilters);
         return rebalances
                 .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request.build(), TIMEOUT))
@@ -115,8 +116,9 @@ final class CommitHandlers {
         Member member = member(exchange, group);
         String from = member == null ? "" : member.consumer().getConsumeFrom();
         boolean retries = member != null && SystemTopic.RETRY.matches(topic.name());
+        boolean byTime = !retries && from.equals("CONSUME_FROM_TIMESTAMP");
         if (exchange.request().text("setZeroIfNotFound", "").equals("false")
-                || (!retries && from.equals("CONSUME_FROM_TIMESTAMP"))) {
+                || (byTime && context.settings().grpcStartsAtLatest())) {
             throw noOffset();
         }
         // A push consumer would ask for the end next, and miss what has arrived since it started.
@@ -149,20 +151,41 @@ final class CommitHandlers {
         ClassicQueueRequest.Builder builder = QueueCalls.request(action, group, topic, request.integer("queueId"))
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
-                .setFromStart(action == ClassicAction.CLASSIC_ADVANCE
-                        && PullPositions.isAwaited(exchange, group, topic, request.integer("queueId")))
+                .setConnection(exchange.connection().address())
+                .setFromStart(
+                        action == ClassicAction.CLASSIC_ADVANCE
+                                ? PullPositions.isAwaited(exchange, group, topic, request.integer("queueId"))
+                                : action == ClassicAction.CLASSIC_SEEK
+                                        && PullPositions.isRecreated(exchange, group, topic))
                 .setOnlyIfHolder(cohorts.standsBy(group, client, request.text("topic")));
         if (action != ClassicAction.CLASSIC_OVERWRITE) {
             filters(exchange, group).ifPresent(builder::setFilters);
         }
         ClassicQueueRequest commit = builder.build();
-        return queues.call(exchange, commit, TIMEOUT).thenApply(queue -> {
-            resets.observe(exchange, topic, commit, queue);
-            if (action != ClassicAction.CLASSIC_ADVANCE) {
-                reporter.committed(group, topic.name());
-            }
-            return queue.getOffset();
-        });
+        return queues.call(exchange, commit, TIMEOUT)
+                .thenCompose(queue -> verify(exchange, commit, queue))
+                .thenApply(queue -> {
+                    resets.observe(exchange, topic, commit, queue);
+                    if (action != ClassicAction.CLASSIC_ADVANCE) {
+                        reporter.committed(group, topic.name());
+                    }
+                    return queue.getOffset();
+                });
+    }
+
+    /** A lite pull consumer that has caught up after a move commits the same offset as one whose application has not polled since. */
+    private CompletableFuture<ClassicQueueResponse> verify(
+            Exchange exchange, ClassicQueueRequest commit, ClassicQueueResponse outcome) {
+        if (!outcome.getDoubted()) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        ClassicQueueRequest verified =
+                commit.toBuilder().setAction(ClassicAction.CLASSIC_ADVANCE).build();
+        String topic = exchange.request().text("topic");
+        return exchange.onLoop(RunningInfo.hasPolled(
+                        exchange.connection(), commit.getGroup(), topic, commit.getPartition(), commit.getOffset()))
+                .thenCompose(polled ->
+                        polled ? queues.call(exchange, verified, TIMEOUT) : CompletableFuture.completedFuture(outcome));
     }
 
     private Optional<ClassicFilters> filters(Exchange exchange, String group) {

@@ -21,10 +21,12 @@ public final class ConsumeHandlers {
         BooleanSupplier maySplit =
                 () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
         Cohorts cohorts = new Cohorts(System::nanoTime, maySplit);
+        RetryWaits retryWaits = new RetryWaits(System::nanoTime);
         FilterSplits splits = new FilterSplits(subscriptions, maySplit, System::nanoTime);
         context.every(Duration.ofSeconds(5), context.node().loops().next(), splits::evict);
         context.clients().onGroupChange(group -> {
             cohorts.changed(group, context.clients().members(group));
+            retryWaits.changed(group, context.clients().members(group));
             pushGroups.changed(group, context.clients().members(group));
             subscriptions.changed(group);
             reporter.membersChanged(group);
@@ -39,14 +41,16 @@ public final class ConsumeHandlers {
         membership.register(table);
         new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets).register(table);
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
-        OffsetHandlers.register(table, context);
+        BroadcastOffsets broadcasts = new BroadcastOffsets(queues);
+        OffsetHandlers.register(table, context, broadcasts);
         AssignmentHandlers.register(table, context, membership);
         PullHandler pull = new PullHandler(
                 context,
                 subscriptions,
                 versions,
                 cohorts,
-                new PullPositions(context, queues, rebalances, splits),
+                retryWaits,
+                new PullPositions(context, queues, rebalances, splits, broadcasts),
                 readAhead);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);

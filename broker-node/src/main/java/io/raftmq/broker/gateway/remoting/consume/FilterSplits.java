@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's topic is split while it has two filters of which neither covers the other. Each filter then reads all queues at its own
- * position, and requests tell the partitions which filter they are for. Thread-safe.
+ * A group's topic is split while it has two filters of which neither covers the other, or any two beside a member that chooses
+ * its queues. Each filter then reads all queues at its own position, and requests tell the partitions which filter they are for. Thread-safe.
  */
 final class FilterSplits {
     /** A member that ends a split by changing its filter has to be moved to that filter's position. */
@@ -57,7 +57,9 @@ final class FilterSplits {
             return Optional.empty();
         }
         // Filters that remain from a split are still at different positions, which a new leader would not know.
-        boolean split = isSplit(all) || (all.size() > 1 && lastSplit.containsKey(List.of(group, topic)));
+        boolean split = isSplit(all)
+                || subscriptions.isSplit(group, topic)
+                || (all.size() > 1 && lastSplit.containsKey(List.of(group, topic)));
         if (split) {
             lastSplit.put(List.of(group, topic), nanos.getAsLong());
         }
@@ -68,10 +70,11 @@ final class FilterSplits {
         Filter own = Subscriptions.of(member, topic).map(Selector::filter).orElse(null);
         if (own == null) {
             // A pull consumer need not subscribe, whereas a push consumer has just unsubscribed.
-            return GroupAccess.isPush(member) ? Optional.of(filters.build()) : Optional.empty();
+            return split || GroupAccess.isPush(member) ? Optional.of(filters.build()) : Optional.empty();
         }
+        // A member that chooses its queues may pull with a narrower filter than it announces.
         all.stream()
-                .filter(other -> !own.equals(other) && !own.covers(other))
+                .filter(other -> !own.equals(other) && (Cohorts.choosesQueues(member) || !own.covers(other)))
                 .forEach(other -> filters.addOthers(id(other)));
         return Optional.of(filters.setOwn(id(own)).build());
     }

@@ -25,10 +25,16 @@ final class OffsetHandlers {
 
     private OffsetHandlers() {}
 
-    static void register(CommandTable table, GatewayContext context) {
+    static void register(CommandTable table, GatewayContext context, BroadcastOffsets broadcasts) {
         table.register(
                 SEARCH_OFFSET_BY_TIMESTAMP,
-                exchange -> respond(context, exchange, "offset", 0, topic -> search(exchange, topic)));
+                exchange -> respond(
+                        context,
+                        exchange,
+                        "offset",
+                        0,
+                        topic ->
+                                search(exchange, topic).thenApply(offset -> broadcasts.give(exchange, topic, offset))));
         table.register(
                 GET_MAX_OFFSET,
                 exchange -> respond(
@@ -36,7 +42,8 @@ final class OffsetHandlers {
                         exchange,
                         "offset",
                         0,
-                        topic -> bounds(exchange, topic).thenApply(ListOffsetsResponse::getEndOffset)));
+                        topic -> bounds(exchange, topic)
+                                .thenApply(bounds -> broadcasts.give(exchange, topic, bounds.getEndOffset()))));
         table.register(
                 GET_MIN_OFFSET,
                 exchange -> respond(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ownIsGuess the client has sent no heartbeat on this connection yet, so {@code own} is another member's
  * @param others the different filters of the group's other members, live or just gone
- * @param retries null unless several cohorts read this retry topic
+ * @param retries null unless the client gets only a part of this retry topic
  */
 record PullFilter(
         Selector own,

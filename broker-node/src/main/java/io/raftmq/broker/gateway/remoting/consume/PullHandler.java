@@ -14,8 +14,11 @@ import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +46,7 @@ final class PullHandler implements CommandHandler {
     private final Subscriptions subscriptions;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
+    private final RetryWaits retryWaits;
     private final PullPositions positions;
     private final ReadAhead readAhead;
 
@@ -51,11 +55,13 @@ final class PullHandler implements CommandHandler {
             Subscriptions subscriptions,
             SubscriptionVersions versions,
             Cohorts cohorts,
+            RetryWaits retryWaits,
             PullPositions positions,
             ReadAhead readAhead) {
         this.subscriptions = subscriptions;
         this.versions = versions;
         this.cohorts = cohorts;
+        this.retryWaits = retryWaits;
         this.positions = positions;
         this.readAhead = readAhead;
         this.context = context;
@@ -90,10 +96,10 @@ final class PullHandler implements CommandHandler {
 
     private CompletableFuture<Command> serve(Pull pull, Topic topic, int waitMs) {
         return versions.confirm(pull)
-                .thenCompose(confirmed -> {
-                    boolean recreated = !positions.admit(pull, topic);
-                    if (recreated || pull.offset() < 0) {
-                        return positions.move(pull, topic, recreated);
+                .thenCompose(confirmed -> positions.admit(pull, topic))
+                .thenCompose(sameTopic -> {
+                    if (!sameTopic || pull.offset() < 0) {
+                        return positions.move(pull, topic, !sameTopic);
                     }
                     if (!cohorts.standsBy(pull.group(), pull.connection().clientId(), pull.topic())) {
                         return fetch(pull, topic, waitMs);
@@ -140,6 +146,14 @@ final class PullHandler implements CommandHandler {
                 pull.group(), pull.topic(), context.clients().member(pull.group(), pull.connection()), sent);
         Optional<RetryShare> share =
                 cohorts.retryShare(pull.group(), pull.connection().clientId(), pull.topic());
+        if (SystemTopic.RETRY.matches(pull.topic()) && pull.topic().equals(SystemTopic.RETRY.of(pull.group()))) {
+            SubscriptionSets recent = pull.exchange()
+                    .image()
+                    .group(pull.group())
+                    .map(ConsumerGroup::sets)
+                    .orElse(SubscriptionSets.NONE);
+            share = retryWaits.narrow(share, pull.group(), pull.connection().clientId(), recent);
+        }
         if (share.isPresent() && pull.isPush()) {
             return filter.within(share.get());
         }

@@ -33,6 +33,7 @@ final class PullPositions {
     private final QueueCalls queues;
     private final Rebalances rebalances;
     private final FilterSplits splits;
+    private final BroadcastOffsets broadcasts;
     private final ClosedPositions<Place> closed = new ClosedPositions<>();
     private final ConnectionMemory<Key, Position> positions =
             new ConnectionMemory<>((key, position) -> closed.add(new Place(key, position.next()), position.topicUid()));
@@ -55,7 +56,13 @@ final class PullPositions {
 
     private record Position(long topicUid, long next, long min, long max, Step step) {}
 
-    PullPositions(GatewayContext context, QueueCalls queues, Rebalances rebalances, FilterSplits splits) {
+    PullPositions(
+            GatewayContext context,
+            QueueCalls queues,
+            Rebalances rebalances,
+            FilterSplits splits,
+            BroadcastOffsets broadcasts) {
+        this.broadcasts = broadcasts;
         this.splits = splits;
         this.context = context;
         this.queues = queues;
@@ -63,7 +70,16 @@ final class PullPositions {
     }
 
     /** Notes a pull. Returns false if it continues at a position in a deleted topic of the same name. */
-    boolean admit(Pull pull, Topic topic) {
+    CompletableFuture<Boolean> admit(Pull pull, Topic topic) {
+        boolean sameTopic = isOfSameTopic(pull, topic);
+        if (!sameTopic || !pull.isBroadcast()) {
+            return CompletableFuture.completedFuture(sameTopic);
+        }
+        Position last = last(pull);
+        return broadcasts.isCurrent(pull, topic, last != null && last.step() != Step.REQUESTED);
+    }
+
+    private boolean isOfSameTopic(Pull pull, Topic topic) {
         Position last = last(pull);
         if (last == null || (last.topicUid() != topic.uid() && pull.offset() == 0)) {
             boolean resumes =
@@ -81,15 +97,22 @@ final class PullPositions {
                 .setCommitOffset(pull.commitOffset())
                 .setBroadcast(pull.isBroadcast())
                 .setPrefetched(hasPrefetched(pull))
-                .setFromStart(pull.isPush() && isAwaited(pull.exchange(), pull.group(), topic, pull.partition()));
+                .setFromStart(
+                        pull.isPush()
+                                ? isAwaited(pull.exchange(), pull.group(), topic, pull.partition())
+                                : (pull.followsResponses() || pull.offset() == 0)
+                                        && isRecreated(pull.exchange(), pull.group(), topic));
         filters(pull).ifPresent(classic::setFilters);
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
     }
 
     /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
     boolean readsApart(Pull pull, Selector own) {
+        // Such a consumer announces all tags, and names its filter in each pull.
+        boolean anyFilter = pull.member() != null && Cohorts.choosesQueues(pull.member());
         return filters(pull)
-                .filter(filters -> filters.getSplit() && filters.getOwn() == FilterSplits.id(own.filter()))
+                .filter(filters ->
+                        filters.getSplit() && (anyFilter || filters.getOwn() == FilterSplits.id(own.filter())))
                 .isPresent();
     }
 
@@ -102,6 +125,14 @@ final class PullPositions {
         return exchange.image()
                 .group(group)
                 .filter(known -> known.awaited(topic, partition))
+                .isPresent();
+    }
+
+    /** Whether the group's clients may have offsets of a deleted topic of the same name. */
+    static boolean isRecreated(Exchange exchange, String group, Topic topic) {
+        return exchange.image()
+                .group(group)
+                .filter(known -> known.isRecreated(topic))
                 .isPresent();
     }
 
@@ -158,7 +189,7 @@ final class PullPositions {
     CompletableFuture<Command> move(Pull pull, Topic topic, boolean recreated) {
         ClassicQueueRequest.Builder request = request(pull, topic);
         if (pull.followsResponses() && !pull.isPush() && !pull.isBroadcast()) {
-            request.setMovedFrom(pull.offset());
+            request.setMovedFrom(pull.offset()).setConnection(pull.connection().address());
             if (recreated) {
                 // It may have committed its old offset to the new topic already.
                 request.setAction(ClassicAction.CLASSIC_SEEK).setOffset(0);

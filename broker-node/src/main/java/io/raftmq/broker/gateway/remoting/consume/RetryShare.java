@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Properties;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
@@ -14,18 +15,45 @@ import java.util.Set;
  *
  * @param cohorts the selectors of each, by native topic name
  * @param own an index into them; -1 for a client that is not known as a member
+ * @param left the filters of {@linkplain RetryWaits other members}, whose retries the client leaves alone unless it wants them too
+ * @param wanted the client's own selectors, if anything is left
  */
-record RetryShare(List<Map<String, Set<Selector>>> cohorts, int own) {
+record RetryShare(
+        List<Map<String, Set<Selector>>> cohorts,
+        int own,
+        Map<String, List<Filter>> left,
+        Map<String, Set<Selector>> wanted) {
     static final RetryShare NOTHING = new RetryShare(List.of(), -1);
+    static final RetryShare ALL = new RetryShare(List.of(), 0);
+
+    RetryShare(List<Map<String, Set<Selector>>> cohorts, int own) {
+        this(cohorts, own, Map.of(), Map.of());
+    }
+
+    RetryShare leaving(Map<String, List<Filter>> others, Map<String, Set<Selector>> ofClient) {
+        return new RetryShare(cohorts, own, others, ofClient);
+    }
 
     boolean contains(Properties retry) {
-        String topic = retry.property(MessageFields.RETRY_TOPIC);
-        for (int i = 0; topic != null && i < cohorts.size(); i++) {
-            if (cohorts.get(i).getOrDefault(TopicNames.toNative(topic), Set.of()).stream()
-                    .anyMatch(selector -> selector.filter().matches(retry))) {
+        String origin = retry.property(MessageFields.RETRY_TOPIC);
+        if (origin == null) {
+            return own == 0;
+        }
+        String topic = TopicNames.toNative(origin);
+        if (left.getOrDefault(topic, List.of()).stream().anyMatch(filter -> filter.matches(retry))
+                && !wants(wanted, topic, retry)) {
+            return false;
+        }
+        for (int i = 0; i < cohorts.size(); i++) {
+            if (wants(cohorts.get(i), topic, retry)) {
                 return i == own;
             }
         }
         return own == 0;
+    }
+
+    private static boolean wants(Map<String, Set<Selector>> selectors, String topic, Properties retry) {
+        return selectors.getOrDefault(topic, Set.of()).stream()
+                .anyMatch(selector -> selector.filter().matches(retry));
     }
 }

@@ -3,14 +3,11 @@ package io.raftmq.broker.gateway.remoting.consume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
-import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.client.wire.proto.GatewaySubscription;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * version. The expression comes with a heartbeat, which the client omits if another is in flight, so the gateway then asks for it.
  */
 final class SubscriptionVersions {
-    private static final int GET_CONSUMER_RUNNING_INFO = 307;
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
+
     private static final int ASK_AGAIN_MS = 1_000;
 
     /** Each rebalance raises the version, and its heartbeat is usually just behind the first pull. */
@@ -131,11 +127,7 @@ final class SubscriptionVersions {
         ClientConnection connection = pull.connection();
         CompletableFuture<JsonNode> answer = questions.get(connection, pull.group());
         if (answer == null) {
-            Command question = Command.request(
-                    GET_CONSUMER_RUNNING_INFO,
-                    Map.of("consumerGroup", pull.group(), "clientId", connection.clientId(), "jstackEnable", "false"));
-            answer = connection
-                    .send(question, ASK_TIMEOUT)
+            answer = RunningInfo.ask(connection, pull.group())
                     .thenApply(response -> JsonBody.field(response, "subscriptionSet"))
                     .exceptionally(thrown -> JsonBody.object());
             questions.put(connection, pull.group(), answer);

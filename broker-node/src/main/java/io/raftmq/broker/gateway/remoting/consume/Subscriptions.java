@@ -51,7 +51,7 @@ final class Subscriptions {
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
 
     /** @param holders the members of each distinct selector; one entry if members differ only in whether they have the topic */
-    private record Conflict(Map<Selector, List<String>> holders, String text) {
+    private record Conflict(Map<Selector, List<String>> holders, boolean split, String text) {
         boolean ofFilters() {
             return holders.size() > 1;
         }
@@ -146,13 +146,21 @@ final class Subscriptions {
 
     static Set<String> splitTopics(List<Member> members) {
         Map<String, Map<Selector, List<String>>> byTopic = holdersByTopic(sharing(members));
-        byTopic.values().removeIf(holders -> !isSplit(holders));
+        byTopic.values().removeIf(holders -> !isSplit(holders, members));
         return byTopic.keySet();
     }
 
-    private static boolean isSplit(Map<Selector, List<String>> holders) {
-        return FilterSplits.isSplit(
-                holders.keySet().stream().map(Selector::filter).toList());
+    /** Whether the live members' filters have to read the topic side by side. */
+    boolean isSplit(String group, String topic) {
+        Conflict conflict = conflictsOf(group).get(topic);
+        return conflict != null && conflict.split();
+    }
+
+    /** The widest filter cannot take over where a member chooses its own queues. */
+    private static boolean isSplit(Map<Selector, List<String>> holders, List<Member> members) {
+        return (holders.size() > 1 && sharing(members).stream().anyMatch(Cohorts::choosesQueues))
+                || FilterSplits.isSplit(
+                        holders.keySet().stream().map(Selector::filter).toList());
     }
 
     /** The selectors of the members that divide queues, by native topic name. */
@@ -244,7 +252,7 @@ final class Subscriptions {
             if (holders.size() == 1 && missing == 0) {
                 continue;
             }
-            Conflict conflict = new Conflict(holders, text(topic, holders, missing));
+            Conflict conflict = new Conflict(holders, isSplit(holders, sharing), text(topic, holders, missing));
             Conflict before = known.get(topic);
             if (before == null || before.ofFilters() != conflict.ofFilters()) {
                 counters.subscriptionConflicts().increment();
@@ -277,7 +285,7 @@ final class Subscriptions {
     private static String text(String topic, Map<Selector, List<String>> holders, int missing) {
         if (holders.size() == 1) {
             return "topic " + quote(topic) + ": " + missing
-                    + " of the members do not subscribe to it; retries can be delayed, and go to those members while it has no subscriber;"
+                    + " of the members do not subscribe to it; retries can be delayed, and go to those members if it stays without a subscriber;"
                     + " subscribe all members to the same topics, or use a group for each";
         }
         return holders.entrySet().stream()

@@ -1,15 +1,21 @@
 package io.raftmq.broker.gateway.remoting.route;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Queues, and maps whose keys are queues, as RocketMQ's serializer writes them. */
 public final class QueueTables {
     private static final int RESET_CONSUMER_CLIENT_OFFSET = 220;
+    private static final Pattern ENTRY = Pattern.compile("(\\{[^{}]*+}):(\\{[^{}]*+})");
 
     private QueueTables() {}
 
@@ -22,6 +28,21 @@ public final class QueueTables {
 
     public static String entry(String topic, int partition, Object value) {
         return queue(topic, partition) + ":" + value;
+    }
+
+    /** A queue's value in a body with one such map, of flat objects; an empty object if it is missing. */
+    public static JsonNode find(Command command, String topic, int partition) {
+        Matcher entry = ENTRY.matcher(new String(command.body(), UTF_8));
+        while (entry.find()) {
+            if (entry.group(1).contains('"' + topic + '"')) {
+                JsonNode queue = JsonBody.read(command.withBody(entry.group(1).getBytes(UTF_8)));
+                if (queue.path("topic").asText().equals(topic)
+                        && queue.path("queueId").asInt(-1) == partition) {
+                    return JsonBody.read(command.withBody(entry.group(2).getBytes(UTF_8)));
+                }
+            }
+        }
+        return JsonBody.object();
     }
 
     /** The map has objects as keys, which is not JSON. */

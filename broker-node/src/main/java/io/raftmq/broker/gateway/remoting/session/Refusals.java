@@ -38,7 +38,8 @@ public final class Refusals {
         boolean misread = switch (request.code()) {
             case QUERY_CONSUMER_OFFSET ->
                 isTransient || (request.version() < FIRST_5X_VERSION && !ANSWERS.contains(response.code()));
-            case SEND_BACK -> response.code() != ResponseCode.SUCCESS && request.language().equals("GO");
+            case SEND_BACK ->
+                response.code() != ResponseCode.SUCCESS && request.language().equals("GO");
             case GET_CONSUMER_LIST -> isTransient && request.language().equals("GO");
             default -> false;
         };

@@ -7,46 +7,62 @@ package io.raftmq.broker.partition.model.group;
  *     know of, so until then every commit may be an older one
  * @param holder the client that last took the lock and has not released it; empty if none
  */
-public record ClassicQueue(long offset, long resets, boolean resetPending, String holder) {
+public record ClassicQueue(long offset, long resets, boolean resetPending, String holder, ClassicMarks marks) {
     /** Below every epoch that the metadata assigns, and above that of native pull consumers, which it fences. */
     public static final long EPOCH = 1;
 
-    private static final String CURRENT = "current;";
-    private static final String PENDING = "pending;";
+    /** A note is one of these words, which are equally long, then the marks, a semicolon and the holder. */
+    private static final String CURRENT = "current";
+
+    private static final String PENDING = "pending";
 
     /** Also reads what a reset, a clone or a native pull consumer stored before the first RocketMQ client came. */
     public static ClassicQueue of(CommittedOffset stored) {
         String note = stored.epoch() == EPOCH ? stored.metadata() : "";
+        boolean classic = isClassic(stored);
+        int end = note.indexOf(';');
         return new ClassicQueue(
                 stored.offset(),
                 stored.resets(),
-                stored.resets() > 0 && !note.startsWith(CURRENT),
-                note.substring(note.indexOf(';') + 1));
+                stored.resets() > 0 && !(classic && note.startsWith(CURRENT)),
+                note.substring(end + 1),
+                classic ? ClassicMarks.parse(note.substring(CURRENT.length(), end)) : ClassicMarks.NONE);
     }
 
     static String noteAfterReset(CommittedOffset stored) {
-        boolean classic = stored.epoch() == EPOCH
-                && (stored.metadata().startsWith(CURRENT) || stored.metadata().startsWith(PENDING));
-        return classic ? PENDING + of(stored).holder() : "";
+        return isClassic(stored) ? PENDING + stored.metadata().substring(CURRENT.length()) : "";
+    }
+
+    private static boolean isClassic(CommittedOffset stored) {
+        String note = stored.metadata();
+        int end = note.indexOf(';');
+        return stored.epoch() == EPOCH
+                && (note.startsWith(CURRENT) || note.startsWith(PENDING))
+                && (end == CURRENT.length() || (end > 0 && note.startsWith(ClassicMarks.SEPARATOR, CURRENT.length())));
     }
 
     public CommittedOffset stored() {
-        return new CommittedOffset(offset, EPOCH, resets, (resetPending ? PENDING : CURRENT) + holder);
+        return new CommittedOffset(
+                offset, EPOCH, resets, (resetPending ? PENDING : CURRENT) + marks.text() + ";" + holder);
     }
 
     public ClassicQueue at(long newOffset) {
-        return new ClassicQueue(newOffset, resets, resetPending, holder);
+        return new ClassicQueue(newOffset, resets, resetPending, holder, marks);
     }
 
     public ClassicQueue heldBy(String client) {
-        return new ClassicQueue(offset, resets, resetPending, client);
+        return new ClassicQueue(offset, resets, resetPending, client, marks);
+    }
+
+    public ClassicQueue with(ClassicMarks newMarks) {
+        return new ClassicQueue(offset, resets, resetPending, holder, newMarks);
     }
 
     public ClassicQueue resetTo(long newOffset) {
-        return new ClassicQueue(newOffset, resets + 1, true, holder);
+        return new ClassicQueue(newOffset, resets + 1, true, holder, marks);
     }
 
     public ClassicQueue resetSeen() {
-        return new ClassicQueue(offset, resets, false, holder);
+        return new ClassicQueue(offset, resets, false, holder, marks);
     }
 }

@@ -13,6 +13,7 @@ import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewaySubscription;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.SubscriptionSets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +168,25 @@ class SubscriptionsTest {
                             .contains(retry))
                     .containsExactly(owner);
         });
+    }
+
+    @Test
+    void aRetryWaitsForARecentSubscriberButNotForEver() {
+        AtomicLong nanos = new AtomicLong();
+        RetryWaits waits = new RetryWaits(nanos::get);
+        join("narrow", "t", "a");
+        waits.changed("g", members);
+        SubscriptionSets own = SubscriptionSets.NONE.add(Map.of("t", "a"));
+        assertThat(waits.narrow(Optional.empty(), "g", "narrow", own)).isEmpty();
+
+        SubscriptionSets recent = own.add(Map.of("t", "a || b"));
+        RetryShare share = waits.narrow(Optional.empty(), "g", "narrow", recent).orElseThrow();
+        assertThat(List.of("a", "b", "unwanted"))
+                .filteredOn(tag -> share.contains(StoredProperties.of(message(tag, Map.of("RETRY_TOPIC", "t")))))
+                .containsExactly("a", "unwanted");
+
+        nanos.addAndGet(RetryWaits.LIMIT.toNanos());
+        assertThat(waits.narrow(Optional.empty(), "g", "narrow", recent)).isEmpty();
     }
 
     @Test

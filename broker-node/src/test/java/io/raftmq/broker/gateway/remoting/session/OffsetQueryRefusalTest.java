@@ -14,12 +14,15 @@ class OffsetQueryRefusalTest {
         for (int code : new int[] {36, 38}) {
             Command go = new Command(code, false, "GO", 317, 0, 0, null, Map.of(), new byte[0]);
             Command java = Command.request(code, Map.of());
-            assertThat(Refusals.notBefore(go, go.response(ResponseCode.SYSTEM_BUSY))).isGreaterThan(Duration.ofSeconds(3));
-            assertThat(Refusals.notBefore(go, go.response(ResponseCode.SYSTEM_ERROR)).isZero())
+            assertThat(Refusals.notBefore(go, go.response(ResponseCode.SYSTEM_BUSY)))
+                    .isGreaterThan(Duration.ofSeconds(3));
+            assertThat(Refusals.notBefore(go, go.response(ResponseCode.SYSTEM_ERROR))
+                            .isZero())
                     .as("this code is a right answer only for a group without members")
                     .isEqualTo(code == 38);
             assertThat(Refusals.notBefore(go, go.success())).isZero();
-            assertThat(Refusals.notBefore(java, java.response(ResponseCode.SYSTEM_BUSY))).isZero();
+            assertThat(Refusals.notBefore(java, java.response(ResponseCode.SYSTEM_BUSY)))
+                    .isZero();
         }
     }
 

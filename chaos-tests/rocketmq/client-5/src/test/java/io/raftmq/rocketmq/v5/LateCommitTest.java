@@ -10,15 +10,54 @@ import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.Clients;
 import io.raftmq.rocketmq.TestTopic;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.store.OffsetStore;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.client.consumer.store.RemoteBrokerOffsetStore;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 
 class LateCommitTest {
+    /** Its commit equals the one from before the reset, so the node has to ask the client. */
+    @Test
+    void aLitePullConsumerThatHasCaughtUpAfterAResetCommits() throws Exception {
+        assumeTrue(Broker.isRaftMq(), "RocketMQ stores whatever is committed");
+        try (Clients clients = new Clients()) {
+            TestTopic topic = TestTopic.create(clients, 1);
+            String group = name("replay");
+            DefaultLitePullConsumer consumer =
+                    clients.add(new DefaultLitePullConsumer(group), DefaultLitePullConsumer::shutdown);
+            consumer.subscribe(topic.name(), "*");
+            consumer.start();
+            MQClientInstance tool = topic.producer().getDefaultMQProducerImpl().getMqClientFactory();
+            OffsetStore offsets = new RemoteBrokerOffsetStore(tool, group);
+            Callable<Boolean> caughtUp = () -> {
+                consumer.poll(20);
+                consumer.commit(Set.of(topic.first()), true);
+                return offsets.readOffset(topic.first(), ReadOffsetType.READ_FROM_STORE) >= 1;
+            };
+            await("the first commit", caughtUp);
+
+            String broker = tool.findBrokerAddressInPublish(topic.first().getBrokerName());
+            await("the reset, once the group is registered", () -> {
+                try {
+                    return !tool.getMQClientAPIImpl()
+                            .invokeBrokerToResetOffset(broker, topic.name(), group, 1, true, 30_000)
+                            .isEmpty();
+                } catch (MQClientException notYet) {
+                    return false;
+                }
+            });
+            await("the repeat", () -> !consumer.poll(20).isEmpty());
+            await("the second commit", caughtUp);
+        }
+    }
+
     /** As from a consumer that has reconnected and not sent a heartbeat yet. */
     @Test
     void aStaleCommitDoesNotRewindAPushGroupThatHasJustLostItsMembers() throws Exception {

@@ -1,0 +1,100 @@
+package io.raftmq.broker.partition.model.group;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a new leader has to know of a classic group besides its offset and lock. Usually nothing, and always nothing below feature
+ * level 4. In the group's note each mark is {@link #SEPARATOR}, a letter and a value without a semicolon.
+ *
+ * @param movedFrom a lite pull consumer was moved from this offset, and may still commit up to it; 0 if none
+ * @param split filters have read side by side, so a client may be ahead of messages that it now wants
+ * @param locks the holder of each filter's lock
+ * @param broadcasters the hash codes of the ids of the broadcasting clients that have read this queue
+ */
+public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> locks, Set<Integer> broadcasters) {
+    public static final ClassicMarks NONE = new ClassicMarks(0, false, Map.of(), Set.of());
+
+    static final String SEPARATOR = "\u0001";
+
+    /** Leaves room for the rest of a note, which has at most 16 KiB. */
+    private static final int MAX_CHARS = 15_000;
+
+    public ClassicMarks {
+        locks = Map.copyOf(locks);
+        broadcasters = Set.copyOf(broadcasters);
+    }
+
+    static ClassicMarks parse(String text) {
+        if (text.isEmpty()) {
+            return NONE;
+        }
+        long movedFrom = 0;
+        boolean split = false;
+        Map<Long, String> locks = new HashMap<>();
+        Set<Integer> broadcasters = new HashSet<>();
+        try {
+            for (String mark : text.substring(1).split(SEPARATOR, -1)) {
+                String[] value = mark.substring(1).split("=", 2);
+                switch (mark.charAt(0)) {
+                    case 'm' -> movedFrom = Long.parseLong(value[0]);
+                    case 's' -> split = true;
+                    case 'l' -> locks.put(Long.parseLong(value[0]), URLDecoder.decode(value[1], UTF_8));
+                    case 'b' -> broadcasters.add(Integer.parseUnsignedInt(value[0], 16));
+                    default -> throw new IllegalArgumentException(mark);
+                }
+            }
+        } catch (IllegalArgumentException | IndexOutOfBoundsException noteOfNativeConsumer) {
+            return NONE;
+        }
+        return new ClassicMarks(movedFrom, split, locks, broadcasters);
+    }
+
+    String text() {
+        StringBuilder text = new StringBuilder();
+        if (movedFrom > 0) {
+            text.append(SEPARATOR + "m").append(movedFrom);
+        }
+        if (split) {
+            text.append(SEPARATOR + "s");
+        }
+        new TreeMap<>(locks)
+                .forEach((filter, holder) -> text.append(SEPARATOR + "l")
+                        .append(filter)
+                        .append('=')
+                        .append(URLEncoder.encode(holder, UTF_8)));
+        new TreeSet<>(broadcasters).forEach(hash -> text.append(SEPARATOR + "b").append(Integer.toHexString(hash)));
+        return text.toString();
+    }
+
+    /** Whether a note has room for them. */
+    public boolean fit() {
+        return text().length() <= MAX_CHARS;
+    }
+
+    public ClassicMarks withMovedFrom(long offset) {
+        return new ClassicMarks(offset, split, locks, broadcasters);
+    }
+
+    public ClassicMarks withSplit(boolean isSplit) {
+        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters);
+    }
+
+    public ClassicMarks withLocks(Map<Long, String> holders) {
+        return new ClassicMarks(movedFrom, split, holders, broadcasters);
+    }
+
+    public ClassicMarks withBroadcaster(String client) {
+        Set<Integer> all = new HashSet<>(broadcasters);
+        all.add(client.hashCode());
+        return new ClassicMarks(movedFrom, split, locks, all);
+    }
+}
