@@ -28,6 +28,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -113,6 +114,27 @@ class FailedMessagesTest {
     }
 
     @Test
+    void theCopyOfAForwardedMessageReturnsThoughItNamesAForbiddenTopic() throws Exception {
+        root.create("inbox", 0);
+        root.create("%DEAD%clerks", 0);
+        send(root, Message.builder("inbox").uniqueId("K").body("forwarded"));
+        try (Orders clerk = user("clerk", List.of("inbox"), "clerks");
+                SimpleConsumer consumer = clerk.consumer("clerks", "inbox")) {
+            consumer.ack(Orders.lease(consumer, 1));
+            send(
+                    clerk,
+                    Message.builder("%DEAD%clerks")
+                            .uniqueId("K")
+                            .property("RETRY_TOPIC", "elsewhere")
+                            .delay(Duration.ofMillis(100))
+                            .body("forwarded"));
+        }
+
+        Nodes.await("the dead letter", () -> !letters(admin, "clerks").isEmpty());
+        assertThat(letters(admin, "clerks")).extracting(DeadLetter::topic).containsExactly("inbox");
+    }
+
+    @Test
     void aRepeatedTransferStoresNoSecondDeadLetter() throws Exception {
         root.create("twice", 1);
         root.create("%DEAD%twice", 0);
@@ -167,7 +189,7 @@ class FailedMessagesTest {
     }
 
     @Test
-    void aReaderWithoutAGrantOnAFormerTopicGetsTheOtherLetters() throws Exception {
+    void aReaderWithoutAGrantOnAFormerTopicGetsTheOtherLetters(@TempDir Path dir) throws Exception {
         moveWithDeadLetters("mover", "old", "new");
         try (Orders user = user("reader", List.of("new"), "mover", "native", "http");
                 SimpleConsumer reader = user.consumer("native", "%DLQ%mover")) {
@@ -185,6 +207,9 @@ class FailedMessagesTest {
             assertThat(user.client().admin().deleteDeadLetters("mover", DeadLetterFilter.all()))
                     .isOne();
         }
+        Path password = Files.writeString(dir.resolve("password"), new String(GuardedGateway.PASSWORD));
+        assertThat(Orders.command(gateway.node, 0, "dlq resend mover --all --user reader --password-file " + password))
+                .contains("former topics [old] are left out");
         try (SimpleConsumer granted = root.consumer("native", "%DLQ%mover")) {
             assertThat(Orders.lease(granted, 1).get(0).bodyAsString()).startsWith("old#");
         }

@@ -110,6 +110,11 @@ public final class ClusterAdmin implements Admin {
         return backups;
     }
 
+    /** The group's former topics whose dead letters this user may not read. For the command line; not part of the public API. */
+    public List<String> deniedTopics(String group) {
+        return groups.deniedTopics(group);
+    }
+
     /** Each node's {@link DiskRoom} in bytes, without nodes that do not report. For the command line; not part of the public API. */
     public Map<Integer, Long> diskRoom() {
         Map<Integer, Long> room = new TreeMap<>();

@@ -127,13 +127,20 @@ final class GroupCalls {
 
     /** @param reading the letters, not only their figures: the node reports the former topics that are left out for lack of a grant */
     private List<String> topicsOf(String group, boolean reading) {
-        DescribeGroupResponse found = find(DescribeGroupRequest.newBuilder()
+        return deadLetterTopics(forDeadLetters(group, reading)).toList();
+    }
+
+    private DescribeGroupResponse forDeadLetters(String group, boolean reading) {
+        return find(DescribeGroupRequest.newBuilder()
                         .setGroup(group)
                         .setForDeadLetters(reading)
                         .build())
                 .orElseThrow(() -> new RaftMqException(
                         FailureCode.UNKNOWN_GROUP, false, false, "there is no consumer group " + group));
-        return deadLetterTopics(found).toList();
+    }
+
+    List<String> deniedTopics(String group) {
+        return forDeadLetters(group, true).getDeniedTopicsList();
     }
 
     /** The topics in which a group may have dead letters. */

@@ -1,11 +1,13 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.MessageOps;
@@ -51,6 +53,7 @@ final class DeadLetterCommand {
                             description = "Maximum number to list; default 100")
                     int max) {
         return root.show(admin -> {
+            warnOfDenied(admin, group, filter(which).topic());
             DeadLetterPage page = admin.deadLetters(group, filter(which), null, max);
             Table table =
                     new Table("ID", "TOPIC", "REASON", "ATTEMPTS", "FIRST FAILURE", "LAST FAILURE", "KEYS", "NOTE");
@@ -85,6 +88,7 @@ final class DeadLetterCommand {
         try (RaftMqClient client = root.connect()) {
             Optional<DeadLetter> found = MessageOps.deadLetter(client.admin(), group, topic, messageId);
             if (found.isEmpty()) {
+                warnOfDenied(client.admin(), group, topic);
                 root.print(Shown.of("group " + group + " has no dead letter for message " + id, List.of()));
                 return ExitCodes.FAILED;
             }
@@ -116,6 +120,7 @@ final class DeadLetterCommand {
                     boolean all) {
         DeadLetterFilter selected = selection(which, all);
         return root.show(admin -> {
+            warnOfDenied(admin, group, selected.topic());
             long resent = admin.resendDeadLetters(group, selected);
             return Shown.of("resent " + resent, ResultJson.RESENT.json(resent));
         });
@@ -135,9 +140,19 @@ final class DeadLetterCommand {
                 "Delete " + (selected.equals(DeadLetterFilter.all()) ? "all" : "the selected")
                         + " dead letters of group " + group + "?");
         return root.show(admin -> {
+            warnOfDenied(admin, group, selected.topic());
             long deleted = admin.deleteDeadLetters(group, selected);
             return Shown.of("deleted " + deleted, ResultJson.DELETED_COUNT.json(deleted));
         });
+    }
+
+    private void warnOfDenied(Admin admin, String group, @Nullable String onlyTopic) {
+        List<String> denied =
+                onlyTopic == null && admin instanceof ClusterAdmin cluster ? cluster.deniedTopics(group) : List.of();
+        if (!denied.isEmpty()) {
+            root.warn("dead letters in the group's former topics " + denied
+                    + " are left out: this user may not receive from them");
+        }
     }
 
     private DeadLetterFilter selection(@Nullable Which which, boolean all) {
