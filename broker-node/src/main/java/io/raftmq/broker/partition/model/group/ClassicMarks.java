@@ -2,8 +2,7 @@ package io.raftmq.broker.partition.model.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -47,7 +46,10 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
                 switch (mark.charAt(0)) {
                     case 'm' -> movedFrom = Long.parseLong(value[0]);
                     case 's' -> split = true;
-                    case 'l' -> locks.put(Long.parseLong(value[0]), URLDecoder.decode(value[1], UTF_8));
+                    case 'l' ->
+                        locks.put(
+                                Long.parseLong(value[0]),
+                                new String(Base64.getDecoder().decode(value[1]), UTF_8));
                     case 'b' -> broadcasters.add(Integer.parseUnsignedInt(value[0], 16));
                     default -> throw new IllegalArgumentException(mark);
                 }
@@ -70,7 +72,7 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
                 .forEach((filter, holder) -> text.append(SEPARATOR + "l")
                         .append(filter)
                         .append('=')
-                        .append(URLEncoder.encode(holder, UTF_8)));
+                        .append(Base64.getEncoder().encodeToString(holder.getBytes(UTF_8))));
         new TreeSet<>(broadcasters).forEach(hash -> text.append(SEPARATOR + "b").append(Integer.toHexString(hash)));
         return text.toString();
     }
