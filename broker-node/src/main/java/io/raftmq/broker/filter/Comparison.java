@@ -83,11 +83,11 @@ enum Comparison {
         return value.equalsIgnoreCase("true") ? Boolean.TRUE : value.equalsIgnoreCase("false") ? Boolean.FALSE : null;
     }
 
-    private Truth equality(boolean equal) {
+    Truth equality(boolean equal) {
         return ofEquality ? Truth.of(equal == (this == EQUAL)) : Truth.UNKNOWN;
     }
 
-    private Truth of(int order) {
+    Truth of(int order) {
         return Truth.of(
                 switch (this) {
                     case EQUAL -> order == 0;

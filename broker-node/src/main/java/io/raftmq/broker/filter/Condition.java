@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Something that is true, false or unknown of a message. */
 sealed interface Condition extends SqlNode
-        permits Condition.All, Condition.Any, Condition.Not, Condition.Constant, Predicate {
+        permits Condition.All, Condition.Any, Condition.Not, Condition.Constant, Predicate, RocketMqPredicate {
     Truth test(Properties message);
 
     /** Whether it may be true of some message of a batch with that summary of tags; false is certain. */

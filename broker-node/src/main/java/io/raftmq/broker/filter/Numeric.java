@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
 record Numeric(boolean whole, long integer, double decimal) {
     private static final int LONG_DIGITS = 18;
 
+    static Numeric of(long integer) {
+        return new Numeric(true, integer, (double) integer);
+    }
+
+    Numeric negated() {
+        return whole ? of(-integer) : new Numeric(false, 0, -decimal);
+    }
+
     /** Reads digits with an optional sign, fraction and exponent, nothing else around them; null if it is something else. */
     static @Nullable Numeric parse(String text) {
         int at = 0;

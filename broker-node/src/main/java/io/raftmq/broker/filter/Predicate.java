@@ -83,7 +83,15 @@ sealed interface Predicate extends Condition {
         enum Where {
             CONTAINS,
             STARTSWITH,
-            ENDSWITH
+            ENDSWITH;
+
+boolean finds(String part, String value) {
+return switch (this) {
+case CONTAINS -> value.contains(part);
+case STARTSWITH -> value.startsWith(part);
+case ENDSWITH -> value.endsWith(part);
+};
+}
         }
 
         @Override
@@ -92,12 +100,7 @@ sealed interface Predicate extends Condition {
             if (value == null) {
                 return Truth.UNKNOWN;
             }
-            boolean found = switch (where) {
-                case CONTAINS -> value.contains(text);
-                case STARTSWITH -> value.startsWith(text);
-                case ENDSWITH -> value.endsWith(text);
-            };
-            return Truth.of(found != negated);
+            return Truth.of(where.finds(text, value) != negated);
         }
     }
 

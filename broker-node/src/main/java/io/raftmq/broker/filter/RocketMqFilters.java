@@ -1,5 +1,6 @@
 package io.raftmq.broker.filter;
 
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.client.wire.FilterSyntax;
 import java.util.Arrays;
 import java.util.SortedSet;
@@ -37,10 +38,32 @@ public final class RocketMqFilters {
                         .collect(Collectors.joining(",", FilterSyntax.SQL_PREFIX + " TAGS IN (", ")"));
     }
 
-    /** An SQL92 condition, which is checked when the filter is compiled. */
+    /** An SQL92 condition, which is checked when the filter is compiled. It is marked if RocketMQ reads it differently. */
     public static String ofSql(String expression) {
         String filter = ofSqlAsWritten(expression);
-        return filter.equals(FilterSyntax.ALL) ? filter : RocketMqSql.widen(filter);
+        String marked = RocketMqSql.PREFIX + " " + expression.strip();
+        try {
+            return FilterCache.get(marked) instanceof RocketMqSql || filter.length() > FilterSyntax.MAX_CHARS ? marked : filter;
+        } catch (BadFilterException e) {
+            return filter;
+        }
+    }
+
+    /** The filter in a form that all nodes of a cluster can read, provided that it {@link #fitsFetch}. */
+    public static String atLevel(String filter, int featureLevel) {
+        return featureLevel < FeatureLevel.MEMBER_SUBSCRIPTIONS ? asWritten(filter) : filter;
+    }
+
+    /** The filter without the mark for RocketMQ's reading. */
+    public static String asWritten(String filter) {
+        return filter.startsWith(RocketMqSql.PREFIX)
+                ? FilterSyntax.SQL_PREFIX + filter.substring(RocketMqSql.PREFIX.length())
+                : filter;
+    }
+
+    /** Whether a filter is short enough to go with every fetch, and valid at every feature level. */
+    public static boolean fitsFetch(String text, Filter compiled) {
+        return text.length() <= FilterSyntax.MAX_CHARS && !(compiled instanceof RocketMqSql sql && sql.asNative() == null);
     }
 
     /** The condition with its native meaning, as release 0.2.0 subscribes to it. */

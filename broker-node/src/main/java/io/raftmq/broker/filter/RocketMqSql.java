@@ -1,144 +1,96 @@
 package io.raftmq.broker.filter;
 
-import io.raftmq.broker.filter.SqlToken.Kind;
-import io.raftmq.client.wire.FilterSyntax;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a condition so that it also passes what RocketMQ's evaluator passes. The result matches all that the original does, and adds
- * only syntax that every release can evaluate.
+ * The condition of a RocketMQ client. It matches what RocketMQ delivers, and what the native reading matches, which release 0.2.0
+ * delivers.
+ *
+ * @param asNative null if the native grammar refuses the text
  */
-final class RocketMqSql {
-    private static final Pattern LEXEME = Pattern.compile(
-            "'[^']*'|\"[^\"]*\"|`[^`]*`"
-                    + "|(?<comment>--[^\\r\\n]*|/\\*.*?\\*/)"
-                    + "|(?<![\\p{L}\\w$.])0[xX](?<hex>\\p{XDigit}{1,15})[lL]?\\b",
-            Pattern.DOTALL);
+record RocketMqSql(Filter asRocketMq, @Nullable Filter asNative) implements Filter {
+    /** No native condition can begin like this. */
+    static final String PREFIX = "sql:rocketmq:";
 
-    /** RocketMQ reads any other text as false. */
-    private static final String SPELLINGS_OF_TRUE = Stream.of("tr", "tR", "Tr", "TR")
-            .flatMap(start -> Stream.of("ue", "uE", "Ue", "UE").map(start::concat))
-            .collect(Collectors.joining("','", "('", "')"));
+    private static final long ANY_TAGS = -1L;
 
-    private final String source;
-    private final StringBuilder result = new StringBuilder();
-    private int copied;
-
-    private RocketMqSql(String source) {
-        this.source = source;
-    }
-
-    /** Returns the filter itself if it is invalid, or if the result would exceed a limit. */
-    static String widen(String filter) {
-        if (filter.length() > FilterSyntax.MAX_CHARS) {
-            return filter;
-        }
+    /** Returns the native filter, or throws its error, if RocketMQ's reading adds nothing. */
+    static Filter compile(String text) {
+        Filter asRocketMq = readAsRocketMq(text);
         try {
-            String widened = new RocketMqSql(withoutCommentsAndHex(filter)).rewrite();
-            var unused = FilterCache.get(widened);
-            return widened;
+            Filter asNative = SqlFilter.of(new SqlParser(text, PREFIX.length()).parse());
+            return asRocketMq == null || asRocketMq.equals(asNative) ? asNative : new RocketMqSql(asRocketMq, asNative);
         } catch (BadFilterException e) {
-            return filter;
+            if (asRocketMq == null) {
+                throw e;
+            }
+            return new RocketMqSql(asRocketMq, null);
         }
     }
 
-    /** RocketMQ stops reading at the x of a hexadecimal number. That reading passes, and so does the intended one. */
-    private static String withoutCommentsAndHex(String filter) {
-        StringBuilder plain = new StringBuilder();
-        String truncated = null;
-        Matcher lexeme = LEXEME.matcher(filter);
-        while (lexeme.find()) {
-            if (lexeme.group("comment") != null) {
-                lexeme.appendReplacement(plain, " ");
-            } else if (lexeme.group("hex") != null) {
-                lexeme.appendReplacement(plain, "");
-                if (truncated == null) {
-                    truncated = plain.substring(FilterSyntax.SQL_PREFIX.length()) + "0";
-                }
-                plain.append(Long.parseLong(lexeme.group("hex"), 16));
+    /** Null if RocketMQ refuses it or plainly delivers nothing, as for {@code a LIKE 'b'}, which it reads as {@code a}. */
+    private static @Nullable Filter readAsRocketMq(String text) {
+        try {
+            Condition condition = simplify(new RocketMqParser(text, PREFIX.length()).parse(), false);
+            return condition.mayBeTrue(ANY_TAGS) ? SqlFilter.of(condition) : null;
+        } catch (BadFilterException e) {
+            return null;
+        }
+    }
+
+    /** Uses native tests where they match the same messages. False and unknown differ only if they are {@code negated}. */
+    private static Condition simplify(Condition condition, boolean negated) {
+        if (condition instanceof Condition.All all) {
+            return new Condition.All(simplify(all.parts(), negated));
+        } else if (condition instanceof Condition.Any any) {
+            return new Condition.Any(simplify(any.parts(), negated));
+        } else if (condition instanceof Condition.Not not) {
+            return new Condition.Not(simplify(not.part(), !negated));
+        } else if (condition instanceof RocketMqPredicate.FalseIfUnknown test && !negated) {
+            return test.part();
+        } else if (condition instanceof RocketMqPredicate.Compare test) {
+            Comparison comparison = test.comparison();
+            if (test.left() instanceof Operand.Property property && test.right() instanceof Operand.Text text) {
+                return new Predicate.Compare(property, comparison, text);
+            }
+            // With the property on the right, a missing one counts as unequal.
+            if ((test.left() instanceof Operand.Text || test.left() instanceof Operand.Number)
+                    && test.right() instanceof Operand.Property
+                    && comparison != (negated ? Comparison.EQUAL : Comparison.DIFFERENT)) {
+                return simplify(new RocketMqPredicate.Compare(test.right(), comparison.mirrored(), test.left()), negated);
             }
         }
-        lexeme.appendTail(plain);
-        return truncated != null && parses(truncated) ? plain + " OR" + truncated : plain.toString();
+        return condition;
     }
 
-    private static boolean parses(String condition) {
-        try {
-            new SqlParser(condition, 0, (test, negated, from, to) -> {}).parse();
-            return true;
-        } catch (BadFilterException e) {
-            return false;
-        }
+    private static List<Condition> simplify(List<Condition> parts, boolean negated) {
+        return parts.stream().map(part -> simplify(part, negated)).toList();
     }
 
-    private String rewrite() {
-        new SqlParser(source, FilterSyntax.SQL_PREFIX.length(), this::replace).parse();
-        return result.append(source, copied, source.length()).toString().strip();
+    @Override
+    public boolean matches(Properties message) {
+        return (asNative != null && asNative.matches(message)) || asRocketMq.matches(message);
     }
 
-    private void replace(SqlNode test, boolean negated, int from, int to) {
-        String replacement =
-                replacement(test, negated, source.substring(from, to).strip());
-        if (replacement != null) {
-            result.append(source, copied, from).append('(').append(replacement).append(") ");
-            copied = to;
-        }
+    @Override
+    public boolean mayMatch(long tagSummary) {
+        return (asNative != null && asNative.mayMatch(tagSummary)) || asRocketMq.mayMatch(tagSummary);
     }
 
-    /** A test that is true more often, or under a negation false more often; null if this one will do. */
-    private static @Nullable String replacement(SqlNode test, boolean negated, String text) {
-        if (test instanceof Operand.Property) {
-            return text + (negated ? " <> " + text : " = TRUE");
-        }
-        if (test instanceof Predicate.Part part && negated) {
-            return part.text().isEmpty() ? "FALSE" : names(text).get(0) + " IS NOT NULL AND " + text;
-        }
-        if (test instanceof Predicate.Compare compare
-                && compare.left() instanceof Operand.Property
-                && compare.comparison().isOfEquality()) {
-            String also = alsoPassing(compare.right(), (compare.comparison() == Comparison.EQUAL) != negated, text);
-            return also == null ? null : text + (negated ? " AND NOT (" : " OR (") + also + ")";
-        }
-        return null;
+    @Override
+    public boolean covers(Filter other) {
+        return other instanceof RocketMqSql sql
+                ? sql.isCoveredBy(this)
+                : (asNative != null && asNative.covers(other)) || asRocketMq.covers(other);
     }
 
-    /** When RocketMQ finds a property {@code equal} to the other operand, or unequal, while the native comparison is unknown. */
-    private static @Nullable String alsoPassing(Operand other, boolean equal, String text) {
-        List<String> names = names(text);
-        String name = names.get(0);
-        if (other instanceof Operand.Property) {
-            return name + (equal ? " IS NULL AND " : " IS NOT NULL AND ") + names.get(1) + " IS NULL";
-        }
-        if (!isName(new SqlLexer(text.replace('(', ' '), 0).next())) {
-            return equal ? null : name + " IS NULL";
-        }
-        return other instanceof Operand.Bool bool && bool.value() != equal
-                ? name + " NOT IN " + SPELLINGS_OF_TRUE
-                : null;
+    boolean isCoveredBy(Filter other) {
+        return other.covers(asRocketMq) && (asNative == null || other.covers(asNative));
     }
 
-    /** The property names in a test, as they are written. */
-    private static List<String> names(String text) {
-        List<String> names = new ArrayList<>();
-        SqlLexer lexer = new SqlLexer(text, 0);
-        SqlToken token = lexer.next();
-        while (token.kind() != Kind.END) {
-            SqlToken next = lexer.next();
-            if (isName(token)) {
-                names.add(text.substring(token.position(), next.position()).strip());
-            }
-            token = next;
-        }
-        return names;
-    }
-
-    private static boolean isName(SqlToken token) {
-        return token.kind() == Kind.NAME || token.kind() == Kind.DOUBLE_QUOTED_NAME;
+    @Override
+    public String normalForm() {
+        return PREFIX + asRocketMq.normalForm() + (asNative == null ? "" : asNative.normalForm());
     }
 }

@@ -95,7 +95,10 @@ final class SqlLexer {
         while (at < text.length() && isNamePart(text.charAt(at))) {
             at++;
         }
-        String word = text.substring(from, at);
+        return keywordOrName(text.substring(from, at), from);
+    }
+
+    static SqlToken keywordOrName(String word, int from) {
         String upper = word.toUpperCase(Locale.ROOT);
         return KEYWORDS.contains(upper) ? new SqlToken(Kind.KEYWORD, upper, from) : new SqlToken(Kind.NAME, word, from);
     }

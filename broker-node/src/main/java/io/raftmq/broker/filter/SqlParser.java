@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a condition by recursive descent:
@@ -30,23 +29,11 @@ final class SqlParser {
     static final int MAX_NODES = 512;
 
     private final SqlLexer lexer;
-    private final @Nullable Rewriter rewriter;
-    private boolean underNot;
     private SqlToken token;
     private int depth;
     private int nodes;
 
-    /** Is told of each test and its place in the text, from left to right. With one, a property alone counts as a test. */
-    interface Rewriter {
-        void visit(SqlNode test, boolean negated, int from, int to);
-    }
-
     SqlParser(String text, int from) {
-        this(text, from, null);
-    }
-
-    SqlParser(String text, int from, @Nullable Rewriter rewriter) {
-        this.rewriter = rewriter;
         lexer = new SqlLexer(text, from);
         token = lexer.next();
     }
@@ -97,9 +84,7 @@ final class SqlParser {
         }
         enter(first);
         SqlToken next = token;
-        underNot = !underNot;
         Condition negated = new Condition.Not(condition(not(), next));
-        underNot = !underNot;
         depth--;
         return negated;
     }
@@ -273,10 +258,6 @@ final class SqlParser {
     // ------------------------------------------------------------ what a node is good for
 
     private Condition condition(SqlNode node, SqlToken at) {
-        if (rewriter != null && (node instanceof Predicate || node instanceof Operand.Property)) {
-            rewriter.visit(node, underNot, at.position(), token.position());
-            return node instanceof Predicate test ? test : new Condition.Constant(Truth.UNKNOWN);
-        }
         if (node instanceof Condition condition) {
             return condition;
         }

@@ -45,7 +45,7 @@ class FilterSpellingTest {
             a = FALSE                    ; no    ; true
             a = FALSE                    ; tRuE  ; false
             a = FALSE                    ;       ; false
-            (`a` <> TRUE)AND c IS NULL   ; no    ; true
+            (a <> TRUE)AND c IS NULL     ; no    ; true
             NOT(a = TRUE)                ; no    ; true
             NOT (a = FALSE)              ; no    ; false
             NOT (a CONTAINS 'b')         ;       ; true
@@ -60,21 +60,66 @@ class FilterSpellingTest {
             NOT a                        ;       ; false
             c OR a = 1                   ; 1     ; true
             a /* it's */ = '--' -- why   ; --    ; true
-            a = 0x1F                     ; 31    ; true
+            a > 4.0                      ; 5f    ; true
+            a > 4.0                      ; ~ 5 ~ ; true
+            a > 4.0                      ; 3f    ; false
+            a > 4                        ; \uFF15; true
+            a > 4                        ; 5.5   ; true
+            a = 5f                       ; 5     ; true
+            a = 05                       ; 0     ; true
+            a = 05                       ; 5     ; true
+            a <> five                    ; 05    ; true
+            a <> five                    ; 5     ; false
+            NOT a IS NULL                ;       ; true
+            NOT a = TRUE                 ; true  ; true
+            (a > 1) = FALSE              ; 0     ; true
+            a = 'x') OR b                ; x     ; true
+            a = 'x' b = 'y'              ; y     ; false
+            a > -(-4)                    ; 5     ; true
             a = 0x1F AND c = 1           ; 0     ; true
             a = 0x1F                     ; 1     ; false
             """)
     void conditionsOfRocketMqClientsPassWhatRocketMqPasses(String condition, String a, boolean passes) {
         Filter filter = FilterCache.get(RocketMqFilters.ofSql(condition));
-        assertThat(filter.matches(new MapProperties(a == null ? Map.of() : Map.of("a", a))))
+        assertThat(filter.matches(new MapProperties(a == null ? Map.of() : Map.of("a", a, "five", "5"))))
                 .isEqualTo(passes);
     }
 
     @Test
     void otherConditionsOfRocketMqClientsKeepTheirText() {
-        for (String condition : List.of("a=TRUE and not b > 1", "a >", "a = FALSE OR ".repeat(100) + "b = 1")) {
+        for (String condition : List.of("a=TRUE and not b > 1", "a >", "a LIKE 'x%'", "a = NULL", "'x' = a AND b CONTAINS 'y' OR c IS NULL", "TAGS IN ('a', 'b')", "(".repeat(60_000), "a" + "=1".repeat(30_000))) {
             assertThat(RocketMqFilters.ofSql(condition)).isEqualTo("sql: " + condition);
         }
+    }
+
+    @Test
+    void aLongConditionOfARocketMqClientCompiles() {
+        for (String condition : List.of("b = FALSE OR ".repeat(4_000) + "a = 1", "a IN ('" + "''".repeat(30_000) + "', '1')", "a" + " ".repeat(60_000) + "= 1", "NOT ".repeat(196) + "(a = 1)")) {
+            assertThat(rocketMq(condition).matches(new MapProperties(Map.of("a", "1")))).isTrue();
+        }
+    }
+
+    @Test
+    void conditionsOfRocketMqClientsAreComparedByMeaning() {
+        Filter both = rocketMq("a > 1 AND b = 'x'");
+        assertThat(both).isEqualTo(rocketMq("('x'=b) and 1<a"));
+        for (Filter wider : List.of(rocketMq("a > 1"), rocketMq("b = 'x'"))) {
+            assertThat(wider.covers(both)).isTrue();
+            assertThat(both.covers(wider)).isFalse();
+        }
+    }
+
+    @Test
+    void olderNodesGetOnlyNativeConditions() {
+        String filter = RocketMqFilters.ofSql("a > 1");
+        assertThat(RocketMqFilters.atLevel(filter, 3)).isEqualTo("sql: a > 1");
+        assertThat(RocketMqFilters.atLevel(filter, 4)).isEqualTo("sql:rocketmq: a > 1");
+        assertThat(RocketMqFilters.fitsFetch(filter, rocketMq("a > 1"))).isTrue();
+        assertThat(RocketMqFilters.fitsFetch(filter + "f", rocketMq("a > 1f"))).isFalse();
+    }
+
+    private static Filter rocketMq(String condition) {
+        return FilterCache.get(RocketMqFilters.ofSql(condition));
     }
 
     @Test

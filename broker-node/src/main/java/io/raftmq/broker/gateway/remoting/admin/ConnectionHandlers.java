@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
+import io.raftmq.broker.filter.RocketMqFilters;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.api.Request;
@@ -114,7 +115,7 @@ final class ConnectionHandlers {
     }
 
     private static GatewaySubscription fromNative(io.raftmq.client.wire.proto.Subscription subscription) {
-        String filter = subscription.getFilter();
+        String filter = RocketMqFilters.asWritten(subscription.getFilter());
         boolean sql = filter.startsWith(FilterSyntax.SQL_PREFIX);
         return GatewaySubscription.newBuilder()
                 .setTopic(TopicNames.toClient(subscription.getTopic()))

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
@@ -125,7 +126,7 @@ final class PullHandler implements CommandHandler {
                 .setOffset(key.offset())
                 .setMaxBytes(key.filter().retries() == null ? FETCH_BYTES : SHARED_RETRY_BYTES)
                 .setMaxWaitMs(waitMs)
-                .setFilter(key.filter().nativeFilter())
+                .setFilter(RocketMqFilters.atLevel(key.filter().nativeFilter(), context.node().api().image().featureLevel()))
                 .setFence(positions.fence(pull, topic))
                 .build();
         long sentNanos = System.nanoTime();

@@ -73,9 +73,9 @@ final class Selector {
         return new RefusedException(ResponseCode.SUBSCRIPTION_PARSE_FAILED, remark);
     }
 
-    /** Whether it is short enough to go with every fetch. If not, the gateway fetches everything and filters. */
+    /** Whether it can go with every fetch. If not, the gateway fetches everything and filters. */
     boolean fitsNative() {
-        return text.length() <= FilterSyntax.MAX_CHARS;
+        return RocketMqFilters.fitsFetch(text, filter);
     }
 
     /** The narrowest native filter that passes all matching messages. */

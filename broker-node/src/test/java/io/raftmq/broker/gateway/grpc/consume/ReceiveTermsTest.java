@@ -35,6 +35,6 @@ class ReceiveTermsTest {
         request.getMessageQueueBuilder().getTopicBuilder().setName("t");
         request.getFilterExpressionBuilder().setType(FilterType.SQL).setExpression("a = FALSE");
         assertThat(ReceiveTerms.of(request.build(), 100, 3).filter()).isEqualTo("sql: a = FALSE");
-        assertThat(ReceiveTerms.of(request.build(), 100, 4).filter()).contains("a NOT IN");
+        assertThat(ReceiveTerms.of(request.build(), 100, 4).filter()).isEqualTo("sql:rocketmq: a = FALSE");
     }
 }
