@@ -2,11 +2,35 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import io.netty.channel.EventLoop;
+import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.GroupStart;
+import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.lease.Demand;
+import io.raftmq.broker.gateway.common.lease.LeaseClient;
+import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
+import io.raftmq.broker.gateway.common.lease.Profile;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.FetchOffsetRequest;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,19 +38,114 @@ import org.junit.jupiter.api.io.TempDir;
 /** A partition's leader may learn of a new member's filter later than that member's first request arrives. */
 @Tag("cluster")
 class LaggingSubscriptionTest {
-    @Test
-    void aStartingConsumerIsToldToWait(@TempDir Path dir) throws Exception {
-        try (TestCluster cluster = new TestCluster(dir, 1, Map.of())) {
-            long uid = cluster.createTopic("orders", 1);
-            cluster.produce(uid, 0);
-            ReceiveRequest.Builder ahead = ReceiveRequest.newBuilder()
-                    .setGroup("billing")
-                    .setTopicUid(uid)
-                    .setSubscriptionVersion(Long.MAX_VALUE);
+    private static TestCluster cluster;
+    private static long uid;
 
-            assertThat(cluster.ask(ApiKey.RECEIVE, ahead.build()).code()).isEqualTo(ErrorCode.BUSY);
-            assertThat(cluster.ask(ApiKey.RECEIVE, ahead.setWatch(true).build()).code())
-                    .isEqualTo(ErrorCode.NOT_READY);
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(dir, 1, Map.of());
+        uid = cluster.createTopic("orders", 1);
+        cluster.produce(uid, 0);
+        Nodes.await(
+                "the feature level",
+                () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aStartingConsumerIsToldToWait() throws Exception {
+        ReceiveRequest.Builder ahead =
+                ReceiveRequest.newBuilder().setGroup("billing").setTopicUid(uid).setSubscriptionVersion(Long.MAX_VALUE);
+
+        assertThat(cluster.ask(ApiKey.RECEIVE, ahead.build()).code()).isEqualTo(ErrorCode.BUSY);
+        assertThat(cluster.ask(ApiKey.RECEIVE, ahead.setWatch(true).build()).code())
+                .isEqualTo(ErrorCode.NOT_READY);
+    }
+
+    @Test
+    void aStartingOwnerIsToldToWait() throws Exception {
+        long version = subscribe("owners", "a").getVersion();
+        FetchOffsetRequest.Builder request =
+                FetchOffsetRequest.newBuilder().setGroup("owners").setTopicUid(uid);
+
+        assertThat(cluster.ask(
+                                ApiKey.FETCH_OFFSET,
+                                request.setSubscriptionVersion(version + 1).build())
+                        .code())
+                .isEqualTo(ErrorCode.NOT_READY);
+        assertThat(cluster.askUntilDecided(
+                                ApiKey.FETCH_OFFSET,
+                                request.setSubscriptionVersion(version).build())
+                        .failed())
+                .isFalse();
+    }
+
+    @Test
+    void aMemberLearnsOfOtherFilters() throws Exception {
+        assertThat(subscribe("mixed", "a").getOtherFilters()).isFalse();
+        assertThat(subscribe("mixed", "b").getOtherFilters()).isTrue();
+    }
+
+    @Test
+    void theFirstReceiveWithEachFilterWaitsForTheLeaders() throws Exception {
+        subscribe("workers", "a");
+        GatewayServices node = cluster.node(1).services();
+        Worker worker = new Worker("worker", node, node.loops().next(), new CopyOnWriteArrayList<>());
+        GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
+        LeaseConsumer consumer =
+                new LeaseConsumer(worker, "workers", new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 0, true, 0));
+
+        for (String filter : List.of("b", "c")) {
+            assertThat(worker.receive(consumer, filter)).startsWith("leader knows", "receive");
+            assertThat(worker.receive(consumer, filter)).containsOnly("receive");
+        }
+    }
+
+    private static SubscribeResponse subscribe(String group, String filter) throws Exception {
+        SubscribeRequest.Builder request =
+                SubscribeRequest.newBuilder().setGroup(group).setMember(filter);
+        request.addSubscriptionsBuilder().setTopic("orders").setFilter(filter);
+        return cluster.askUntilDecided(ApiKey.SUBSCRIBE, request.build()).as(SubscribeResponse.parser());
+    }
+
+    /** Records when a watch ends and when a receive begins. */
+    private record Worker(String id, GatewayServices node, EventLoop loop, List<String> events) implements LeaseClient {
+        List<String> receive(LeaseConsumer consumer, String filter) throws Exception {
+            events.clear();
+            Demand demand = new Demand(Map.of("orders", filter), Demand.ALL, 1, 1, 60_000, 0, 120_000);
+            loop.submit(() -> consumer.receive(demand, () -> true, () -> {}))
+                    .get()
+                    .result()
+                    .get();
+            return events;
+        }
+
+        @Override
+        public @Nullable Principal user() {
+            return null;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
+            return node.callAsNode(loop, request);
+        }
+
+        @Override
+        public <T extends Message> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted) {
+            if (((ReceiveRequest) request.header()).getWatch()) {
+                return call(request).whenComplete((response, thrown) -> events.add("leader knows"));
+            }
+            events.add("receive");
+            return call(request);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -20,6 +21,8 @@ import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 import java.net.InetAddress;
@@ -117,6 +120,51 @@ class LeaseConsumerTest {
 
             assertThat(bodies(later.receive(requests.receive()))).containsExactly("late");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAddedTopicKeepsItsMessagesUntilAReceiveNamesTheFilter(boolean beforeSettings) throws Exception {
+        try (GrpcProbe first = new GrpcProbe(cluster.node(1), null);
+                GrpcProbe later = new GrpcProbe(cluster.node(2), null)) {
+            first.headers.put("x-mq-client-id", "adding");
+            later.headers.putAll(first.headers);
+            if (beforeSettings) {
+                first.ask("QueryRoute", requests.route().build());
+                first.open("Telemetry", requests.settings(ClientType.SIMPLE_CONSUMER))
+                        .next();
+            } else {
+                first.open("Telemetry", settings(ClientType.SIMPLE_CONSUMER, topic + "-first", tag("*")))
+                        .next();
+                first.ask("QueryRoute", requests.route().build());
+            }
+            // A slow node responds before it has subscribed.
+            Nodes.await(
+                    "the position",
+                    () -> client.admin().groupProgress(group, topic).stream().anyMatch(each -> each.offset() == 0));
+            send("'body': 'unwanted', 'tag': 'c', 'messageGroup': 'one'");
+            send("'body': 'b', 'tag': 'b', 'messageGroup': 'one'");
+            send("'body': 'a', 'tag': 'a'");
+
+            assertThat(bodies(probe.receive(requests.receive().setFilterExpression(tag("a")))))
+                    .containsExactly("a");
+            assertThat(client.admin().groupProgress(group, topic).get(0).filtered())
+                    .isZero();
+            assertThat(bodies(later.receive(requests.receive().setFilterExpression(tag("b")))))
+                    .containsExactly("b");
+        }
+    }
+
+    @Test
+    void aPushConsumersNewSettingsReplaceTheFilterThatItKeepsNaming() throws Exception {
+        var stale = requests.receive().setAutoRenew(true).setFilterExpression(tag("a"));
+        probe.code("ReceiveMessage", stale.build());
+        probe.open("Telemetry", settings(ClientType.PUSH_CONSUMER, topic, tag("b")))
+                .next();
+        send("'body': 'a', 'tag': 'a'");
+        send("'body': 'b', 'tag': 'b'");
+
+        assertThat(bodies(probe.receive(stale))).containsExactly("b");
     }
 
     @Test
@@ -327,6 +375,18 @@ class LeaseConsumerTest {
                         .status())
                 .isEqualTo(429);
         assertThat(probe.code("ReceiveMessage", requests.receive().build())).isEqualTo(Code.TOO_MANY_REQUESTS);
+
+        ReceiveRequest start = ReceiveRequest.newBuilder()
+                .setGroup(group + "-new")
+                .setTopicUid(
+                        cluster.node(1).api().image().topic(topic).orElseThrow().uid())
+                .setWatch(true)
+                .build();
+        var node = cluster.node(1).services();
+        node.callAsNode(node.loops().next(), Request.of(ApiKey.RECEIVE, start)).get();
+        assertThat(client.admin().groupProgress(group + "-new", topic).get(0).offset())
+                .as("the position of a group that starts meanwhile")
+                .isNotNegative();
     }
 
     @Test

@@ -14,9 +14,9 @@ public final class FilterCompiler {
      */
     public static Filter compile(String text) {
         requireLength(text, FilterSyntax.MAX_TAG_LIST_CHARS);
-if (text.startsWith(RocketMqSql.PREFIX)) {
-return RocketMqSql.compile(text);
-}
+        if (text.startsWith(RocketMqSql.PREFIX)) {
+            return RocketMqSql.compile(text);
+        }
         Filter filter = parse(text);
         if (!(filter instanceof TagFilter)) {
             requireLength(text, FilterSyntax.MAX_CHARS);

@@ -85,13 +85,13 @@ sealed interface Predicate extends Condition {
             STARTSWITH,
             ENDSWITH;
 
-boolean finds(String part, String value) {
-return switch (this) {
-case CONTAINS -> value.contains(part);
-case STARTSWITH -> value.startsWith(part);
-case ENDSWITH -> value.endsWith(part);
-};
-}
+            boolean finds(String part, String value) {
+                return switch (this) {
+                    case CONTAINS -> value.contains(part);
+                    case STARTSWITH -> value.startsWith(part);
+                    case ENDSWITH -> value.endsWith(part);
+                };
+            }
         }
 
         @Override

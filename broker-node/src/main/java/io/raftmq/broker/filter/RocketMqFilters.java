@@ -1,7 +1,7 @@
 package io.raftmq.broker.filter;
 
-import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.client.wire.FilterSyntax;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.Arrays;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -43,7 +43,9 @@ public final class RocketMqFilters {
         String filter = ofSqlAsWritten(expression);
         String marked = RocketMqSql.PREFIX + " " + expression.strip();
         try {
-            return FilterCache.get(marked) instanceof RocketMqSql || filter.length() > FilterSyntax.MAX_CHARS ? marked : filter;
+            return FilterCache.get(marked) instanceof RocketMqSql || filter.length() > FilterSyntax.MAX_CHARS
+                    ? marked
+                    : filter;
         } catch (BadFilterException e) {
             return filter;
         }
@@ -63,7 +65,8 @@ public final class RocketMqFilters {
 
     /** Whether a filter is short enough to go with every fetch, and valid at every feature level. */
     public static boolean fitsFetch(String text, Filter compiled) {
-        return text.length() <= FilterSyntax.MAX_CHARS && !(compiled instanceof RocketMqSql sql && sql.asNative() == null);
+        return text.length() <= FilterSyntax.MAX_CHARS
+                && !(compiled instanceof RocketMqSql sql && sql.asNative() == null);
     }
 
     /** The condition with its native meaning, as release 0.2.0 subscribes to it. */

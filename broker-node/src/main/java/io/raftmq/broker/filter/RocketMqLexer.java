@@ -33,7 +33,8 @@ final class RocketMqLexer {
         String sign = matcher.group("sign");
         matcher.region(matcher.end(), matcher.regionEnd());
         if (string != null) {
-            return new SqlToken(Kind.STRING, string.substring(1, string.length() - 1).replace("''", "'"), at);
+            return new SqlToken(
+                    Kind.STRING, string.substring(1, string.length() - 1).replace("''", "'"), at);
         } else if (number != null) {
             return new SqlToken(Kind.NUMBER, number.toUpperCase(Locale.ROOT).replace("L", ""), at);
         } else if (word != null) {

@@ -44,7 +44,9 @@ final class RocketMqParser {
         do {
             parts.add(part.get());
         } while (accept(keyword));
-        return parts.size() == 1 ? parts.get(0) : join.apply(parts.stream().map(this::condition).toList());
+        return parts.size() == 1
+                ? parts.get(0)
+                : join.apply(parts.stream().map(this::condition).toList());
     }
 
     private SqlNode equality() {
@@ -144,7 +146,9 @@ final class RocketMqParser {
         } else if (accept("+")) {
             node = unary();
         } else if (accept("-")) {
-            node = unary() instanceof Operand.Number number ? new Operand.Number(number.value().negated()) : NO_NUMBER;
+            node = unary() instanceof Operand.Number number
+                    ? new Operand.Number(number.value().negated())
+                    : NO_NUMBER;
         } else if (accept("(")) {
             node = or();
             require(accept(")"));

@@ -58,7 +58,8 @@ record RocketMqSql(Filter asRocketMq, @Nullable Filter asNative) implements Filt
             if ((test.left() instanceof Operand.Text || test.left() instanceof Operand.Number)
                     && test.right() instanceof Operand.Property
                     && comparison != (negated ? Comparison.EQUAL : Comparison.DIFFERENT)) {
-                return simplify(new RocketMqPredicate.Compare(test.right(), comparison.mirrored(), test.left()), negated);
+                return simplify(
+                        new RocketMqPredicate.Compare(test.right(), comparison.mirrored(), test.left()), negated);
             }
         }
         return condition;

@@ -84,9 +84,9 @@ final class SqlFilter implements Filter {
     /** Recognizes an added OR and a removed AND. */
     @Override
     public boolean covers(Filter other) {
-if (other instanceof RocketMqSql sql) {
-return sql.isCoveredBy(this);
-}
+        if (other instanceof RocketMqSql sql) {
+            return sql.isCoveredBy(this);
+        }
         return other instanceof SqlFilter filter
                 && (parts("OR").containsAll(filter.parts("OR"))
                         || filter.parts("AND").containsAll(parts("AND")));

@@ -87,15 +87,28 @@ class FilterSpellingTest {
 
     @Test
     void otherConditionsOfRocketMqClientsKeepTheirText() {
-        for (String condition : List.of("a=TRUE and not b > 1", "a >", "a LIKE 'x%'", "a = NULL", "'x' = a AND b CONTAINS 'y' OR c IS NULL", "TAGS IN ('a', 'b')", "(".repeat(60_000), "a" + "=1".repeat(30_000))) {
+        for (String condition : List.of(
+                "a=TRUE and not b > 1",
+                "a >",
+                "a LIKE 'x%'",
+                "a = NULL",
+                "'x' = a AND b CONTAINS 'y' OR c IS NULL",
+                "TAGS IN ('a', 'b')",
+                "(".repeat(60_000),
+                "a" + "=1".repeat(30_000))) {
             assertThat(RocketMqFilters.ofSql(condition)).isEqualTo("sql: " + condition);
         }
     }
 
     @Test
     void aLongConditionOfARocketMqClientCompiles() {
-        for (String condition : List.of("b = FALSE OR ".repeat(4_000) + "a = 1", "a IN ('" + "''".repeat(30_000) + "', '1')", "a" + " ".repeat(60_000) + "= 1", "NOT ".repeat(196) + "(a = 1)")) {
-            assertThat(rocketMq(condition).matches(new MapProperties(Map.of("a", "1")))).isTrue();
+        for (String condition : List.of(
+                "b = FALSE OR ".repeat(4_000) + "a = 1",
+                "a IN ('" + "''".repeat(30_000) + "', '1')",
+                "a" + " ".repeat(60_000) + "= 1",
+                "NOT ".repeat(196) + "(a = 1)")) {
+            assertThat(rocketMq(condition).matches(new MapProperties(Map.of("a", "1"))))
+                    .isTrue();
         }
     }
 

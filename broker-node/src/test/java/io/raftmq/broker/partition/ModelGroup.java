@@ -115,8 +115,11 @@ class ModelGroup {
 
     /** What a watch finds just before the receive; null if it has to look again, or is refused. */
     private @Nullable Received watch(ReceiveRequest receive) {
-        ReceiveRequest watch =
-                receive.toBuilder().setWatch(true).setMaxMessages(0).build();
+        ReceiveRequest watch = receive.toBuilder()
+                .setWatch(true)
+                .setMaxWaitMs(1)
+                .setMaxMessages(0)
+                .build();
         return cluster.leader().decideReceive(watch, cluster.now) instanceof Decision.Done<Received> done
                 ? done.answer()
                 : null;

@@ -78,6 +78,7 @@ class SharedGroupTest {
         p.leader.prepareHandover(500, p.now, () -> ready.set(true));
         assertThat(ready).as("a lease is on its way").isFalse();
         p.refused(p.leader.decideReceive(p.receiveRequest(1).build(), p.now), ErrorCode.BUSY);
+        p.refused(p.leader.decideReceive(p.receiveRequest(0).setWatch(true).build(), p.now), ErrorCode.NOT_READY);
         p.commitAll();
         assertThat(ready).isTrue();
 
@@ -416,6 +417,17 @@ class SharedGroupTest {
 
     private void refusedAsInvalid(ReceiveRequest.Builder request) {
         p.refused(p.leader.decideReceive(request.build(), p.now), ErrorCode.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void aFullTableDoesNotHoldUpAMembersStart() {
+        TestPartition small = new TestPartition(new PartitionLimits(1 << 20, 1 << 20, 100, 10, 86_400_000, 1, 10, 10));
+        small.produce(20);
+        small.receive(20);
+        small.refused(small.leader.decideReceive(small.receiveRequest(1).build(), small.now), ErrorCode.BUSY);
+
+        var start = small.receiveRequest(0).setWatch(true).setSubscriptionVersion(7);
+        assertThat(small.leader.decideReceive(start.build(), small.now)).isInstanceOf(Decision.Await.class);
     }
 
     @Test

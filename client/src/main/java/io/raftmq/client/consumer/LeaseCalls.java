@@ -154,6 +154,7 @@ final class LeaseCalls {
     CompletableFuture<Void> fixStart(List<String> topics, BooleanSupplier wanted) {
         return start.fix(
                 topics,
+                membership.hasOtherFilters(),
                 partition -> ask(
                                 partition,
                                 ReceiveRequest.newBuilder().setWatch(true),
@@ -164,10 +165,10 @@ final class LeaseCalls {
                 wanted);
     }
 
-    /** A group that is at one of its limits is consuming already, and would hold up every start. */
-    private static boolean mayYetStart(RequestException failure) {
+    /** Releases up to 0.2.0, which have no other filters, refuse a group at one of its limits. That would hold up every start. */
+    private boolean mayYetStart(RequestException failure) {
         return failure.retry() != Retry.NEVER
-                && failure.code() != FailureCode.BUSY
+                && (failure.code() != FailureCode.BUSY || membership.hasOtherFilters())
                 && failure.code() != FailureCode.QUOTA_EXCEEDED;
     }
 

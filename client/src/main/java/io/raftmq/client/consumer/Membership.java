@@ -42,6 +42,7 @@ final class Membership {
     private Runnable onEnd = () -> {};
     private Runnable onResume = () -> {};
     private volatile long version;
+    private volatile boolean otherFilters;
     private volatile Duration consumeTimeout = Duration.ofMinutes(15);
     /** Done when every registration so far is answered, or given up. */
     private CompletableFuture<?> registrations = CompletableFuture.completedFuture(null);
@@ -91,6 +92,11 @@ final class Membership {
     /** The version of the group's subscriptions that this member knows. */
     long version() {
         return version;
+    }
+
+    /** Whether other members would skip this one's messages under a leader that does not know its {@link #version}. */
+    boolean hasOtherFilters() {
+        return otherFilters;
     }
 
     /** The lease that the group's settings say, as last heard. */
@@ -162,6 +168,7 @@ final class Membership {
         Consumer<SubscribeResponse> told;
         synchronized (this) {
             version = Math.max(version, answer.getVersion());
+            otherFilters = answer.getOtherFilters();
             if (answer.getConsumeTimeoutMs() > 0) {
                 consumeTimeout = Duration.ofMillis(answer.getConsumeTimeoutMs());
             }

@@ -64,8 +64,15 @@ public final class OffsetCalls {
     /** What a member of a broadcast group has there; of another group, if the member is empty. */
     CompletableFuture<FetchOffsetResponse> committed(
             String group, String member, TopicPartition partition, LeaderCalls.@Nullable Tie tie) {
+        return committed(group, member, partition, tie, 0);
+    }
+
+    /** @param version of the group's subscriptions, which the leader must know before it responds */
+    CompletableFuture<FetchOffsetResponse> committed(
+            String group, String member, TopicPartition partition, LeaderCalls.@Nullable Tie tie, long version) {
         ConsumedTopic consumed = ConsumedTopic.of(partition.topic());
         FetchOffsetRequest.Builder request = FetchOffsetRequest.newBuilder()
+                .setSubscriptionVersion(version)
                 .setGroup(group)
                 .setMember(member)
                 .setPartition(partition.partition())

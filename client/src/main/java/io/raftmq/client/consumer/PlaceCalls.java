@@ -89,12 +89,14 @@ final class PlaceCalls {
     }
 
     /** Waits for a committed position in every partition, whichever member owns it; see {@link StartPositions}. */
-    CompletableFuture<Void> fixStart(List<String> topics, BooleanSupplier wanted) {
+    CompletableFuture<Void> fixStart(List<String> topics, Membership membership, BooleanSupplier wanted) {
         String own = mode == StreamMode.BROADCAST ? member : "";
         return start.fix(
                 topics,
-                partition ->
-                        offsets.committed(group, own, partition, null).thenApply(answer -> answer.getOffset() >= 0),
+                membership.hasOtherFilters(),
+                partition -> offsets.committed(group, own, partition, null, membership.version())
+                        .thenApply(answer ->
+                                answer.getOffset() >= 0 || start.configured().kind() != StartFrom.Kind.LATEST),
                 wanted);
     }
 

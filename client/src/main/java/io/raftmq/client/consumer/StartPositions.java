@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes "latest" mean the moment at which a consumer starts. Its start waits until the group has a position in every partition.
  * A partition that gets none in time, for want of a leader or an owner, later begins at the time of the start; the wait is then
- * the margin for clock skew. Thread-safe; never blocks.
+ * the margin for clock skew. Beside members with other filters, a start from any position waits until each leader knows its filter.
+ * Thread-safe; never blocks.
  */
 final class StartPositions {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -55,15 +56,17 @@ final class StartPositions {
     /**
      * To be called once, after joining the group: partitions that appear later are read from their beginning anyway.
      *
+     * @param otherFilters see {@link Membership#hasOtherFilters}
      * @param hasPosition asks one partition, once
      * @param wanted false ends the wait
      * @return completes when every partition has a position or the wait is over; never fails
      */
     CompletableFuture<Void> fix(
             List<String> topics,
+            boolean otherFilters,
             Function<TopicPartition, CompletableFuture<Boolean>> hasPosition,
             BooleanSupplier wanted) {
-        if (configured.kind() != StartFrom.Kind.LATEST) {
+        if (configured.kind() != StartFrom.Kind.LATEST && !otherFilters) {
             return CompletableFuture.completedFuture(null);
         }
         Instant start = Instant.now();

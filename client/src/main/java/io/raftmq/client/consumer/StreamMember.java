@@ -107,7 +107,7 @@ final class StreamMember {
 
     /** Completes when what is sent from then on will be read. To be called once, after joining; {@link #follow} must go on meanwhile. */
     CompletableFuture<Void> fixStart(BooleanSupplier wanted) {
-        return calls.fixStart(topics.plain(), wanted);
+        return calls.fixStart(topics.plain(), membership, wanted);
     }
 
     /** Leaves the group for the time being: others get what it owns. */

@@ -47,6 +47,8 @@ public final class FakeCluster implements AutoCloseable {
     private boolean autoCreate = true;
     /** What members of groups are told; they renew their membership three times in it. */
     public volatile int sessionMs = 30_000;
+
+    public volatile boolean otherFilters;
     /** What the brokers call their cluster. */
     public volatile String id = "fake";
 

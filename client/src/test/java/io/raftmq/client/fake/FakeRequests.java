@@ -365,6 +365,7 @@ final class FakeRequests {
         return answer(SubscribeResponse.newBuilder()
                 .setVersion(1)
                 .setSessionMs(cluster.sessionMs)
+                .setOtherFilters(cluster.otherFilters)
                 .addAllPartitions(owned(request))
                 .build());
     }

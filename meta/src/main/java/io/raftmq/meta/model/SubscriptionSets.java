@@ -63,6 +63,12 @@ public record SubscriptionSets(long version, long floor, List<Entry> entries, Se
         return filters;
     }
 
+    /** Whether any of the topics has more than one filter. */
+    public boolean differIn(Set<String> topics) {
+        return entries.size() > 1
+                && topics.stream().anyMatch(topic -> filtersOf(topic).size() > 1);
+    }
+
     public SortedSet<String> topics() {
         SortedSet<String> topics = new TreeSet<>();
         entries.forEach(entry -> topics.addAll(entry.filters().keySet()));

@@ -30,6 +30,7 @@ import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -116,7 +117,7 @@ final class GroupRules {
         }
         AssignmentRules.step(group, image, memory, released, now).ifPresent(records::add);
         ConsumerGroup joined = group;
-        return new Decision(records, after -> answer(joined, member, version, after));
+        return new Decision(records, after -> answer(joined, member, wanted.keySet(), version, after));
     }
 
     private static void checkOrderly(
@@ -367,9 +368,12 @@ final class GroupRules {
                 .build();
     }
 
-    private SubscribeResponse answer(ConsumerGroup group, String member, long version, MetadataImage after) {
+    private SubscribeResponse answer(
+            ConsumerGroup group, String member, Set<String> topics, long version, MetadataImage after) {
         return SubscribeResponse.newBuilder()
                 .setVersion(version)
+                .setOtherFilters(
+                        group.mode() != GroupMode.BROADCAST && group.sets().differIn(topics))
                 .setSessionMs(sessionMs)
                 .setConsumeTimeoutMs(after.settingsOf(group.name()).consumeTimeoutMs())
                 .setAssignmentVersion(after.assignment(group).version())

@@ -9,6 +9,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.model.TopicSeen;
+import io.raftmq.meta.model.UnnamedFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,14 +79,37 @@ final class SubscriptionChange {
         }
         filters.forEach((topic, filter) -> {
             TopicFilter shown = new TopicFilter(topic, consumed.computeIfAbsent(topic, absent -> filter));
-            if ((sure && !ofOthers.contains(shown)) || !sets.filtersOf(topic).contains(filter)) {
+            if (filter.equals(UnnamedFilter.TEXT)) {
+                return;
+            }
+            if ((sure && !ofOthers.contains(shown))
+                    || !sets.filtersOf(topic).contains(filter)
+                    || shown.filter().equals(UnnamedFilter.TEXT)) {
                 consumed.put(topic, filter);
             }
+            endUnnamedFilter(topic);
         });
         if (sets.versionOf(filters) == 0) {
             sets = sets.add(filters);
         }
         return finish(revision == known.revision(), image);
+    }
+
+    private void endUnnamedFilter(String topic) {
+        TopicFilter unnamed = new TopicFilter(topic, UnnamedFilter.TEXT);
+        if (!sure || !ofOthers.contains(unnamed)) {
+            return;
+        }
+        Set<String> waiting = new HashSet<>();
+        use.membersWith(unnamed).forEach(each -> waiting.add(UnnamedFilter.clientOf(each)));
+        waiting.remove(UnnamedFilter.clientOf(member));
+        subscriptionsOf(sets, topic).stream()
+                .filter(each -> !each.equals(unnamed))
+                .flatMap(each -> use.membersWith(each).stream())
+                .forEach(each -> waiting.remove(UnnamedFilter.clientOf(each)));
+        if (waiting.isEmpty()) {
+            sets = sets.remove(unnamed);
+        }
     }
 
     /**

@@ -17,6 +17,7 @@ import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.SubscriptionSets;
+import io.raftmq.meta.model.UnnamedFilter;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
@@ -89,6 +90,24 @@ class SubscriptionChangeTest {
         run(KEPT_MS, () -> join("new", "t=b"));
         assertThat(sets().filtersOf("t")).containsExactly("b");
         assertThat(group().subscriptions()).isEqualTo(Map.of("t", "b"));
+    }
+
+    @Test
+    void anUnnamedFilterEndsWhenEachOfItsClientsHasNamedOne() {
+        join("one#1", "t=" + UnnamedFilter.TEXT);
+        join("two#1", "t=" + UnnamedFilter.TEXT);
+        join("one#2", "t=a");
+        join("three#2", "t=a");
+        assertThat(awaited()).containsExactly("a", UnnamedFilter.TEXT);
+        assertThat(group().subscriptions()).isEqualTo(Map.of("t", "a"));
+
+        long version = join("two#2", "t=a");
+        assertThat(sets().filtersOf("t")).containsExactly("a");
+        assertThat(sets().filterAt(version, "t")).isEqualTo("a");
+
+        join("four#1", "t=" + UnnamedFilter.TEXT);
+        assertThat(join("four#2", "t=a")).isEqualTo(version);
+        assertThat(sets().filtersOf("t")).containsExactly("a");
     }
 
     @Test

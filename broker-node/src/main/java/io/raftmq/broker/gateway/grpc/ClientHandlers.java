@@ -27,6 +27,7 @@ import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -101,15 +102,18 @@ final class ClientHandlers {
         String group = Names.group(settings.getSubscription().getGroup());
         return client.requireGroup(group).thenCompose(allowed -> {
             Map<String, String> filters = filters(client, settings);
-            LeaseConsumer consumer = GroupMember.of(client, group).consumer();
+            GroupMember member = GroupMember.of(client, group);
+            List<String> named = settings.getSubscription().getSubscriptionsList().stream()
+                    .map(entry -> entry.getTopic().getName())
+                    .toList();
             client.role(DuplicateIds.class, DuplicateIds::new).declared(group, settings);
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-            var unused = consumer.declare(filters, settings.getClientType() == ClientType.PUSH_CONSUMER)
+            var unused = member.declare(filters, settings.getClientType() == ClientType.PUSH_CONSUMER)
                     .handle((done, thrown) -> {
                         report(client, settings, "", thrown);
-                        return consumer;
+                        return member.consumer();
                     })
-                    .thenCompose(RoutedTopics.of(client)::consumeWith)
+                    .thenCompose(consumer -> RoutedTopics.of(client).consumeWith(consumer, named))
                     .whenComplete((done, thrown) -> subscribed.complete(true));
             long waitMs = Math.max(
                     MIN_SUBSCRIBE_WAIT_MS,

@@ -88,7 +88,8 @@ final class ReceiveDecider {
             return refused;
         }
         if (nowMs < restsUntilMs) {
-            return new Decision.Refused<>(ErrorCode.BUSY, "leadership is being transferred", RETRY_RESTING_MS);
+            return new Decision.Refused<>(
+                    StartProbe.retryCode(request), "leadership is being transferred", RETRY_RESTING_MS);
         }
         long time = pipeline.time(nowMs);
         ConsumerGroup group = opener.find(request.getGroup());
@@ -205,7 +206,9 @@ final class ReceiveDecider {
         entry = entry == null ? leasing.last() : entry;
         if (entry == null) {
             boolean heldBack = group.cursor() < from.end() || group.spilled().nextDeadline() <= time;
-            return heldBack && roomInTable(group) <= 0 ? tableFull(group, time) : answer(Received.NOTHING, waitFor);
+            return heldBack && roomInTable(group) <= 0 && !StartProbe.is(request)
+                    ? tableFull(group, time)
+                    : answer(Received.NOTHING, waitFor);
         }
         long expired = sum(due.expired()) + fresh.expired();
         List<Long> suspects = failures.suspects().among(group.number(), leasing.leases());

@@ -9,10 +9,12 @@ import io.raftmq.broker.filter.Selection;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.broker.partition.decide.StartProbe;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -117,13 +119,26 @@ public final class GroupFilters {
 
     /** For a receive that, or whose partition, knows a later version than this node's metadata. */
     public static void failAsUnknown(Call call, ReceiveRequest request) {
-        // A consumer's start() takes BUSY for "already consuming". It would return while the old filters still skip its
-        // messages.
-        boolean starting = request.getWatch() && request.getMaxWaitMs() == 0;
-        call.fail(Failures.of(
-                starting ? ErrorCode.NOT_READY : ErrorCode.BUSY,
-                "this node does not yet know the latest subscriptions of group " + request.getGroup(),
-                RETRY_MS));
+        failAsUnknown(call, request.getGroup(), StartProbe.retryCode(request));
+    }
+
+    private static void failAsUnknown(Call call, String group, ErrorCode code) {
+        call.fail(
+                Failures.of(code, "this node does not yet know the latest subscriptions of group " + group, RETRY_MS));
+    }
+
+    /** Whether this node knows the subscription version that a starting member names. If not, the call is failed. */
+    public static boolean requireVersion(Call call, FetchOffsetRequest request, MetadataImage image) {
+        long asked = request.getSubscriptionVersion();
+        boolean known = asked
+                        <= image.group(request.getGroup())
+                                .map(ConsumerGroup::version)
+                                .orElse(0L)
+                || image.isOfDeletedGroup(request.getGroup(), asked);
+        if (!known) {
+            failAsUnknown(call, request.getGroup(), ErrorCode.NOT_READY);
+        }
+        return known;
     }
 
     private static void failAsOutdated(Call call, ReceiveRequest request) {

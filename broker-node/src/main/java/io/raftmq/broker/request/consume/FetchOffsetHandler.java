@@ -10,6 +10,7 @@ import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.MirrorGroups;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.GroupNames;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
@@ -30,7 +31,7 @@ final class FetchOffsetHandler implements ApiHandler<FetchOffsetRequest> {
     public void handle(Call call, FetchOffsetRequest request) {
         String group = GroupNames.inPartition(request.getGroup(), request.getDeadLettersOf());
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
-        if (partition != null) {
+        if (partition != null && GroupFilters.requireVersion(call, request, partitions.image())) {
             partition.submitAfterReadBarrier(call, leader -> call.answer(answer(leader, group, request)));
         }
     }

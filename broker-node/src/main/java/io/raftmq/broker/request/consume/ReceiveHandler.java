@@ -4,6 +4,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.decide.StartProbe;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -52,7 +53,8 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
                 leader.retryPolls();
                 call.answer(ReceiveResponse.newBuilder().setCancelled(true).build());
             });
-        } else if (partition != null && flow.admitsReceive(call, request.getTopicUid(), asked.getGroup())) {
+        } else if (partition != null
+                && (StartProbe.is(asked) || flow.admitsReceive(call, request.getTopicUid(), asked.getGroup()))) {
             GroupFilters.Resolved filter = filters.get(call, asked);
             if (filter == null) {
                 return;

@@ -8,6 +8,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.Sifting;
+import io.raftmq.broker.partition.decide.StartProbe;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
@@ -114,7 +115,9 @@ final class ReceivePoll implements Poll {
         }
         resolved = current;
         // Asked at each try: while this receive was parked, others may have used up the quota.
-        Allowance allowed = flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
+        Allowance allowed = StartProbe.is(request)
+                ? Allowance.UNLIMITED
+                : flow.allowance(call, request.getTopicUid(), DeadLetterNames.readerOf(request.getGroup()));
         throttled = allowed.waitMs() > 0;
         if (cancelled.contains(request.getCancelId()) || (throttled && last)) {
             call.answer(ReceiveResponse.newBuilder().setThrottled(throttled).build());

@@ -45,6 +45,10 @@ final class Feed {
     private final Set<Receive> waiting = new LinkedHashSet<>();
     private final Map<Integer, Stripe> stripes = new HashMap<>();
     private CompletableFuture<Boolean> started = CompletableFuture.completedFuture(false);
+    private List<String> startedFilters = List.of();
+    /** Completes with the first start for these filters, or when receives have waited long enough for it. */
+    private @Nullable CompletableFuture<Boolean> firstStart;
+
     private boolean hasKept;
     private long restartAtMs = Long.MIN_VALUE;
 
@@ -83,12 +87,38 @@ final class Feed {
      * that: a partition's clock may lag, and the first receive may come on a newer connection.
      */
     CompletableFuture<Boolean> startGroup() {
-        if (started.isDone() && !started.join()) {
+        boolean changed = hasNewFilters();
+        if (changed) {
+            startedFilters = membership.filters(topics);
+            firstStart = null;
+        }
+        if (changed || (started.isDone() && !started.join())) {
             restartAtMs = client.nowMs() + RESTART_MS;
             started = FanOut.each(stripe(Demand.ALL).parts, client.loop(), this::startIn)
                     .handle((results, thrown) -> thrown == null && !results.isEmpty() && !results.contains(false));
         }
         return started;
+    }
+
+    private boolean hasNewFilters() {
+        return !membership.filters(topics).equals(startedFilters);
+    }
+
+    /**
+     * Completes when a receive may begin. Members with other filters skip this one's messages until a partition's leader knows its
+     * filter. The wait for that is limited, so that a partition without a leader does not hold up the others.
+     */
+    CompletableFuture<Boolean> ready(long maxWaitMs) {
+        if (!membership.hasOtherFilters(topics)) {
+            startGroupIfDue();
+            return CompletableFuture.completedFuture(true);
+        }
+        if (firstStart == null || hasNewFilters()) {
+            CompletableFuture<Boolean> first = startGroup().copy();
+            var unused = client.later(maxWaitMs, () -> first.complete(false));
+            firstStart = first;
+        }
+        return firstStart;
     }
 
     private CompletableFuture<Boolean> startIn(Part part) {
@@ -120,7 +150,7 @@ final class Feed {
     }
 
     /** A receive may end at its first partition, and the next one may name another start. */
-    void startGroupIfDue() {
+    private void startGroupIfDue() {
         if (client.nowMs() >= restartAtMs) {
             var unused = startGroup();
         }

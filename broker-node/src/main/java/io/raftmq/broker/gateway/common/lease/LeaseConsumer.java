@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** One client's part in a shared group. A front end translates requests into its calls. Owned by the client's event loop. */
 public final class LeaseConsumer {
@@ -28,6 +29,7 @@ public final class LeaseConsumer {
     private final AutoRenewal renewal;
     private final Map<Set<String>, Feed> feeds = new HashMap<>();
     private final Set<Receive> receives = new LinkedHashSet<>();
+    private final Map<String, Reservation> reservations = new HashMap<>();
     private boolean hasReceived;
     /** For how many more seconds it stays a member without a receive. */
     private long standbySeconds;
@@ -74,9 +76,17 @@ public final class LeaseConsumer {
                 .thenCompose(subscribed -> FanOut.each(declared, client.loop(), Feed::startGroup));
     }
 
-    /** The client is subscribing to a topic, and has not named its filter. Completes when the group has its positions there. */
+    /** The client is subscribing to a topic, and has not named its filter. Completes when the group keeps its messages. */
     public CompletableFuture<Boolean> expect(String topic) {
-        return feed(Set.of(topic)).startGroup();
+        Feed feed = feed(Set.of(topic));
+        if (reservations.containsKey(topic) || !membership.mayReserve(topic)) {
+            return feed.startGroup();
+        }
+        Reservation reservation = new Reservation(client, group(), profile, topic);
+        reservations.put(topic, reservation);
+        return reservation
+                .begin()
+                .thenCompose(started -> started ? CompletableFuture.completedFuture(true) : feed.startGroup());
     }
 
     /**
@@ -137,12 +147,16 @@ public final class LeaseConsumer {
             membership.tick();
         }
         feeds.values().forEach(Feed::tick);
+        reservations.values().removeIf(reservation -> !reservation.tick());
     }
 
     /** The client has shut down, so what it holds goes to the other members at once. */
     public CompletableFuture<?> leave() {
         renewal.drain((source, lease) -> calls.handBack(source, List.of(lease)));
-        return membership.leave();
+        return CompletableFuture.allOf(Stream.concat(
+                        Stream.of(membership.leave()),
+                        reservations.values().stream().map(Reservation::leave))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** The client is out of reach. Its leases are left to run out: it may still be working, and ack through another node. */

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.GroupSettings;
@@ -15,6 +16,7 @@ import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.UnnamedFilter;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -111,6 +113,35 @@ final class Membership {
         }
         ConsumerGroup known = client.image().groups().get(group);
         return known == null || (isShared(known) && !known.subscriptions().containsKey(subscribed(topic))) ? 0 : -1;
+    }
+
+    /** The wanted filter of each topic; empty where the client has named none. */
+    List<String> filters(Set<String> topics) {
+        return topics.stream().map(topic -> wanted.getOrDefault(topic, "")).toList();
+    }
+
+    boolean hasOtherFilters(Set<String> topics) {
+        ConsumerGroup known = client.image().groups().get(group);
+        return known != null && known.storedSets().differIn(topics);
+    }
+
+    /** Whether the client has not named its filter for the topic, and the group can keep a {@link Reservation} for it. */
+    boolean mayReserve(String topic) {
+        return !wanted.containsKey(topic)
+                && !SystemTopic.DLQ.matches(topic)
+                && membersMayDiffer()
+                && client.image().group(group).map(Membership::isShared).orElse(true);
+    }
+
+    /** Subscribes even if this node's metadata has the subscription: it may just have been removed. */
+    CompletableFuture<?> add(String topic, String filter) {
+        wanted.put(topic, filter);
+        return enqueue(this::join);
+    }
+
+    /** Whether its last request has succeeded, and this node's metadata has the result. */
+    boolean isSettled() {
+        return last.isDone() && !last.isCompletedExceptionally();
     }
 
     /** See {@link Profile#keepUnmatchedMs}. */
@@ -264,7 +295,7 @@ final class Membership {
         CRC32C hash = new CRC32C();
         hash.update((id + subscriptions).getBytes(StandardCharsets.UTF_8));
         return id.substring(0, Math.min(id.length(), MAX_ID_CHARS))
-                + '#'
+                + UnnamedFilter.CLIENT_ID_END
                 + HexFormat.of().toHexDigits((int) hash.getValue());
     }
 

@@ -100,7 +100,7 @@ public final class Receive {
     void start() {
         var unused = CompletableFuture.completedFuture(demand.filters())
                 .thenCompose(consumer.membership()::require)
-                .thenRun(feed::startGroupIfDue)
+                .thenCompose(subscribed -> feed.ready(demand.graceMs() / 2))
                 .thenRun(this::step)
                 .exceptionally(this::fail);
     }

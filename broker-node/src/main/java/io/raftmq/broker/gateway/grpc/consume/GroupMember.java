@@ -8,8 +8,10 @@ import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** What the gateway keeps for a consumer. Owned by the client's event loop. */
 public final class GroupMember implements Client.Role {
@@ -22,11 +24,16 @@ public final class GroupMember implements Client.Role {
 
     private record Attempt(String id, Runnable handBack) {}
 
+    /** The filter that a push consumer's receives name, and the one that applies to them. */
+    private record PushFilter(String named, String current) {}
+
     private final Client client;
     private final String group;
     private final LeaseConsumer consumer;
     /** The last receive of each queue that delivered messages. */
     private final Map<Queue, Attempt> attempts = new HashMap<>();
+
+    private final Map<String, PushFilter> pushFilters = new HashMap<>();
 
     private GroupMember(Client client, String group) {
         this.client = client;
@@ -53,6 +60,28 @@ public final class GroupMember implements Client.Role {
 
     public LeaseConsumer consumer() {
         return consumer;
+    }
+
+    /** See {@link LeaseConsumer#declare}. */
+    public CompletableFuture<?> declare(Map<String, String> filters, boolean push) {
+        if (client.image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS) {
+            pushFilters.replaceAll(
+                    (topic, known) -> new PushFilter(known.named, filters.getOrDefault(topic, known.current)));
+        }
+        return consumer.declare(filters, push);
+    }
+
+    /** After {@code subscribe()} has changed a filter, a push consumer keeps naming the old one. Only its settings have the new one. */
+    String filterFor(ReceiveTerms terms) {
+        String topic = terms.topic().getName();
+        PushFilter known = pushFilters.get(topic);
+        if (known != null && known.named.equals(terms.filter())) {
+            return known.current;
+        }
+        if (terms.isPush() && (known != null || pushFilters.size() < LeaseConsumer.MAX_TOPICS)) {
+            pushFilters.put(topic, new PushFilter(terms.filter(), terms.filter()));
+        }
+        return terms.filter();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
 import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Receive;
@@ -21,7 +22,8 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     /** Completes once the call is answered, or fails with what to answer. */
     CompletableFuture<Void> run() {
         member.handBackIfRepeated(terms);
-        Receive receive = member.consumer().receive(terms.demand(rpc.remainingMs(Long.MAX_VALUE)), rpc::isOpen, () -> {
+        Demand demand = terms.demand(member.filterFor(terms), rpc.remainingMs(Long.MAX_VALUE));
+        Receive receive = member.consumer().receive(demand, rpc::isOpen, () -> {
             if (!rpc.charge(0)) {
                 throw Rpc.memoryFull();
             }

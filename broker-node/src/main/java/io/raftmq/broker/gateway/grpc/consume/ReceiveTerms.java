@@ -78,10 +78,10 @@ record ReceiveTerms(
     }
 
     /** A push consumer's threads would process the messages of a message group side by side, so it gets one at a time. */
-    Demand demand(long deadlineMs) {
+    Demand demand(String currentFilter, long deadlineMs) {
         long graceMs = Math.max(0, Math.min(MAX_GRACE_MS, deadlineMs - MARGIN_MS - waitMs));
         return new Demand(
-                Map.of(topic.getName(), filter),
+                Map.of(topic.getName(), currentFilter),
                 stripe,
                 batchSize,
                 isPush() ? 1 : batchSize,

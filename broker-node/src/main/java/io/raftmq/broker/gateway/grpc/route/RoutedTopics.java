@@ -31,10 +31,16 @@ public final class RoutedTopics implements Client.Role {
         return client.role(RoutedTopics.class, RoutedTopics::new);
     }
 
-    /** The client turns out to be a consumer. Some name no topics in their settings. */
-    public CompletableFuture<?> consumeWith(LeaseConsumer known) {
+    /**
+     * The client turns out to be a consumer. Some name no topics in their settings.
+     *
+     * @param named the topics in its settings, also those with invalid filters
+     */
+    public CompletableFuture<?> consumeWith(LeaseConsumer known, List<String> named) {
+        Set<String> unnamed = new HashSet<>(consumer == null ? topics : Set.of());
+        named.forEach(unnamed::remove);
         consumer = known;
-        return FanOut.each(List.copyOf(topics), client.loop(), known::expect);
+        return FanOut.each(List.copyOf(unnamed), client.loop(), known::expect);
     }
 
     CompletableFuture<Boolean> add(String topic) {

@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
-import io.raftmq.broker.filter.RocketMqFilters;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.codec.Command;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.broker.filter.RocketMqFilters;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -180,7 +180,7 @@ final class GroupReporter {
 
     private RegisterClassicGroupRequest report(String group) {
         List<Member> members = context.clients().members(group);
-int level = context.node().api().image().featureLevel();
+        int level = context.node().api().image().featureLevel();
         SortedMap<String, String> filters = new TreeMap<>();
         Subscriptions.newestFirst(members)
                 .flatMap(member -> member.consumer().getSubscriptionsList().stream())
@@ -192,7 +192,8 @@ int level = context.node().api().image().featureLevel();
                             && topic.length() <= SystemTopic.maxChars(topic)
                             && TOPIC.matcher(topic).matches()) {
                         Selector.ifValid(subscription)
-                                .ifPresent(selector -> filters.put(topic, RocketMqFilters.atLevel(selector.nativeFilter(), level)));
+                                .ifPresent(selector ->
+                                        filters.put(topic, RocketMqFilters.atLevel(selector.nativeFilter(), level)));
                     }
                 });
         RegisterClassicGroupRequest.Builder request = RegisterClassicGroupRequest.newBuilder()

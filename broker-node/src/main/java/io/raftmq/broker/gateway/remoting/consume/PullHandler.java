@@ -1,9 +1,9 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -126,7 +126,9 @@ final class PullHandler implements CommandHandler {
                 .setOffset(key.offset())
                 .setMaxBytes(key.filter().retries() == null ? FETCH_BYTES : SHARED_RETRY_BYTES)
                 .setMaxWaitMs(waitMs)
-                .setFilter(RocketMqFilters.atLevel(key.filter().nativeFilter(), context.node().api().image().featureLevel()))
+                .setFilter(RocketMqFilters.atLevel(
+                        key.filter().nativeFilter(),
+                        context.node().api().image().featureLevel()))
                 .setFence(positions.fence(pull, topic))
                 .build();
         long sentNanos = System.nanoTime();

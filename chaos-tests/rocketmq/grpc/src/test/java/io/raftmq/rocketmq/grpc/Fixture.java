@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,7 +109,7 @@ public final class Fixture implements AutoCloseable {
                 .setClientConfiguration(configuration())
                 .setConsumerGroup(asGroup)
                 .setAwaitDuration(Duration.ofSeconds(1))
-                .setSubscriptionExpressions(Map.of(ofTopic, filter))
+                .setSubscriptionExpressions(new ConcurrentHashMap<>(Map.of(ofTopic, filter)))
                 .build());
     }
 

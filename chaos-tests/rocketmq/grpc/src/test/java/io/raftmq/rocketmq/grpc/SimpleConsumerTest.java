@@ -63,6 +63,29 @@ class SimpleConsumerTest {
     }
 
     @Test
+    void aTopicAddedAtRunTimeMissesNothingBesideAnotherFilter() throws Exception {
+        SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        SimpleConsumer adding = fixture.simple(fixture.group, fixture.topic + "_first", FilterExpression.SUB_ALL);
+        adding.subscribe(fixture.topic, new FilterExpression("n > 4.0", FilterExpressionType.SQL92));
+        adding.unsubscribe(fixture.topic + "_first");
+        // A slow node responds before it has subscribed.
+        Fixture.await(
+                "the subscription",
+                () -> admin().describeGroup(fixture.group)
+                        .orElseThrow()
+                        .conflicts()
+                        .toString()
+                        .contains("known yet"));
+
+        Producer producer = fixture.producer();
+        producer.send(fixture.message("new").addProperty("n", "5f").build());
+        producer.send(fixture.message("old").setTag("a").build());
+
+        assertThat(bodies(receive(old, 1, LONG))).containsExactly("old");
+        assertThat(bodies(receive(adding, 1, LONG))).containsExactly("new");
+    }
+
+    @Test
     void membersWithDifferentFiltersGetTheirOwnMessages() throws Exception {
         SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         assertThat(old.receive(1, LONG)).isEmpty();
