@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.client.Admin;
@@ -132,6 +133,23 @@ class FailedMessagesTest {
 
         Nodes.await("the dead letter", () -> !letters(admin, "clerks").isEmpty());
         assertThat(letters(admin, "clerks")).extracting(DeadLetter::topic).containsExactly("inbox");
+    }
+
+    @Test
+    void theCopiesOfANativeGroupsDeadLettersNeedAGrantOnTheirTopic() throws Exception {
+        root.create("salaries", 1);
+        root.create("%DEAD%payers", 0);
+        reject("payers", "salaries");
+        Nodes.await("the copy", () -> stored("%DEAD%payers", 0).isPresent());
+        TopicPartition copies = new TopicPartition("%DEAD%payers", 0);
+        try (Orders outsider = user("outsider", List.of(), "payers");
+                Orders payer = user("payer", List.of("salaries"), "payers");
+                Orders auditor = user("auditor", List.of("%DEAD%payers"))) {
+            assertThatThrownBy(() -> outsider.client().admin().message(copies, 0))
+                    .hasMessageContaining("may not receive");
+            assertThat(payer.client().admin().message(copies, 0)).isPresent();
+            assertThat(auditor.client().admin().message(copies, 0)).isPresent();
+        }
     }
 
     @Test

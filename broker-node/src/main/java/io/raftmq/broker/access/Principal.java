@@ -23,6 +23,6 @@ public record Principal(String name, Verifier verifier) {
             return Rights.ofNode(name);
         }
         User user = image.users().get(name);
-        return user == null || !user.verifier().equals(verifier) ? null : Rights.of(user);
+        return user == null || !user.verifier().equals(verifier) ? null : Rights.of(user, image);
     }
 }

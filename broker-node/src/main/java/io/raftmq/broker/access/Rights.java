@@ -1,8 +1,12 @@
 package io.raftmq.broker.access;
 
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.NameSet;
 import io.raftmq.meta.model.User;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What somebody may do, as of one state of the users. Immutable.
@@ -10,6 +14,7 @@ import io.raftmq.meta.model.User;
  * @param isNode whether he holds the cluster's key
  * @param isAdministrator whether he may do everything that is not between nodes alone
  * @param isObserver whether the user may make every request that only returns figures and names
+ * @param registered finds a consumer group by its name
  */
 public record Rights(
         String user,
@@ -18,18 +23,26 @@ public record Rights(
         boolean isObserver,
         NameSet send,
         NameSet receive,
-        NameSet groups) {
+        NameSet groups,
+        Function<String, Optional<ConsumerGroup>> registered) {
 
     /** RocketMQ clients with tracing on send to it, whatever else they do. */
     private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
 
     static Rights ofNode(String name) {
-        return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE);
+        return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE, group -> Optional.empty());
     }
 
-    static Rights of(User user) {
+    static Rights of(User user, MetadataImage image) {
         return new Rights(
-                user.name(), false, user.administrator(), user.observer(), user.send(), user.receive(), user.groups());
+                user.name(),
+                false,
+                user.administrator(),
+                user.observer(),
+                user.send(),
+                user.receive(),
+                user.groups(),
+                image::group);
     }
 
     public boolean maySendTo(String topic) {
@@ -37,7 +50,18 @@ public record Rights(
     }
 
     public boolean mayReceiveFrom(String topic) {
-        return isAdministrator || receive.contains(topic) || isOfOwnGroup(topic);
+        return isAdministrator || receive.contains(topic) || (isOfOwnGroup(topic) && mayReadOriginals(topic));
+    }
+
+    /** A node copies other protocols' dead letters to a group's dead-letter topic, which must not open them to more users. */
+    private boolean mayReadOriginals(String topic) {
+        return !SystemTopic.DEAD.matches(topic)
+                || registered
+                        .apply(SystemTopic.DEAD.group(topic))
+                        .filter(group -> !group.classic() || group.takenOver())
+                        .stream()
+                        .flatMap(group -> group.deadLetterTopics().stream())
+                        .allMatch(original -> receive.contains(original) || isOfOwnGroup(original));
     }
 
     private boolean isOfOwnGroup(String topic) {
