@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,15 +120,23 @@ class GroupOperationsTest {
         consumeAll(group("moved", "kept").revision(2), 0);
         send("kept", "2");
         send("dropped", "2", "3", "4");
-        Nodes.await(
-                "the lag",
-                () -> cluster.metric("raftmq_group_lag{group=\"stays\"}") == 3
-                        && cluster.metric("raftmq_group_lag{group=\"moved\"}") == 1);
+        awaitMetric("raftmq_group_lag{group=\"stays\"}", 3);
+        awaitMetric("raftmq_group_lag{group=\"moved\"}", 1);
 
         client.admin().alterTopic("dropped", 1, TopicSettings.defaults().withRetention(Duration.ofSeconds(1)));
-        Nodes.await("retention", () -> cluster.metric("raftmq_group_skipped_messages_total{group=\"stays\"}") == 3);
-        assertThat(cluster.metric("raftmq_group_skipped_messages_total{group=\"moved\"}"))
-                .isZero();
+        awaitMetric("raftmq_group_skipped_messages_total{group=\"stays\"}", 3);
+        awaitMetric("raftmq_group_skipped_messages_total{group=\"moved\"}", 0);
+    }
+
+    /** A scrape lacks a group's series until one of its partitions has been sampled. */
+    private static void awaitMetric(String series, double value) throws Exception {
+        Nodes.await(series + " is " + value, () -> {
+            try {
+                return cluster.metric(series) == value;
+            } catch (NoSuchElementException absent) {
+                return false;
+            }
+        });
     }
 
     @Test
