@@ -20,6 +20,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.EventLoops;
 import java.lang.reflect.Proxy;
@@ -55,6 +56,9 @@ class MessageSenderTest {
 
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
     private final AtomicInteger batches = new AtomicInteger();
+    private volatile Duration electionWait;
+    private volatile MetadataImage staleImage;
+    private MetadataImage beforeTopic;
     private Topic topic;
     private MessageSender sender;
 
@@ -79,6 +83,7 @@ class MessageSenderTest {
     void createTopic(TestInfo test) throws Exception {
         String name = test.getTestMethod().orElseThrow().getName();
         BrokerNode node = cluster.node(1);
+        beforeTopic = node.api().image();
         cluster.awaitPreferredLeader(cluster.createTopic(name, 1));
         topic = node.api().image().topic(name).orElseThrow();
         sender = new MessageSender(new GatewayServices(
@@ -117,6 +122,20 @@ class MessageSenderTest {
             assertThat(audit.queued()).isEqualTo(4_000);
             assertThat(audit.gaps()).isEmpty();
         });
+    }
+
+    @Test
+    void onlyAPartitionsFirstElectionIsAwaitedBeyondTheClientsDefaultTimeout() throws Exception {
+        staleImage = beforeTopic;
+        send(plain("first")).join();
+        assertThat(electionWait).isGreaterThan(Duration.ofSeconds(3));
+
+        staleImage = null;
+        Nodes.await(
+                "the leader's report",
+                () -> cluster.node(1).api().image().partitionsOf(topic).get(0).term() > 0);
+        send(plain("second")).join();
+        assertThat(electionWait).isLessThan(Duration.ofSeconds(3));
     }
 
     @Test
@@ -265,11 +284,14 @@ class MessageSenderTest {
                                 && arguments[1] instanceof Request<?> request
                                 && request.api() == ApiKey.PRODUCE
                         ? produce(api, (Caller) arguments[0], request)
-                        : method.invoke(api, arguments));
+                        : method.getName().equals("image") && staleImage != null
+                                ? staleImage
+                                : method.invoke(api, arguments));
     }
 
     private <T extends Message> CompletableFuture<?> produce(BrokerApi api, Caller caller, Request<T> request) {
         batches.incrementAndGet();
+        electionWait = request.retryFor();
         // An election on an overloaded machine may take longer than a send waits for it.
         Request<T> patient = request.withTimeout(Duration.ofSeconds(60));
         Supplier<CompletableFuture<?>> produce =

@@ -13,6 +13,7 @@ import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.QuotaKind;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Quota;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -33,6 +34,8 @@ final class SendQueues {
     /** How long a send waits for an election. RocketMQ's clients give up after 3 s, and need time to try another queue. */
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(2);
 
+    /** A new topic has no other queue to try, and RocketMQ would store the send that creates it. */
+    private static final Duration FIRST_ELECTION_WAIT = Duration.ofSeconds(15);
     /** Forgetting a partition's position only costs it a new epoch. */
     private static final int MAX_POSITIONS = 8_192;
 
@@ -132,7 +135,7 @@ final class SendQueues {
                         Request.of(ApiKey.PRODUCE, header.build())
                                 .withPayload(batch.encode(at.producerId(), at.epoch(), at.sequence()))
                                 .withTimeout(TIMEOUT)
-                                .retryingFor(ELECTION_WAIT))
+                                .retryingFor(isNew(first.topic(), partition) ? FIRST_ELECTION_WAIT : ELECTION_WAIT))
                 .thenApply(response -> {
                     positions.put(
                             partition, new Position(at.producerId(), at.epoch(), at.sequence() + batch.messages()));
@@ -141,6 +144,16 @@ final class SendQueues {
                     }
                     return response;
                 });
+    }
+
+    /** Whether no leader of the partition has reported yet. */
+    private boolean isNew(Topic topic, GroupId partition) {
+        return !topic.isRestoring(partition.partition())
+                && node.api()
+                        .image()
+                        .partition(partition)
+                        .filter(known -> known.term() > 0)
+                        .isEmpty();
     }
 
     /** The sends behind a batch that found no leader have waited for the same election. */
