@@ -59,7 +59,9 @@ record RocketMqSql(Filter asRocketMq, @Nullable Filter asNative) implements Filt
                     && test.right() instanceof Operand.Property
                     && comparison != (negated ? Comparison.EQUAL : Comparison.DIFFERENT)) {
                 return simplify(
-                        new RocketMqPredicate.Compare(test.right(), comparison.mirrored(), test.left()), negated);
+                        new RocketMqPredicate.Compare(
+                                /* left= */ test.right(), comparison.mirrored(), /* right= */ test.left()),
+                        negated);
             }
         }
         return condition;
