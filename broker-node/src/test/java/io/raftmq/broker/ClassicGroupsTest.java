@@ -46,7 +46,7 @@ class ClassicGroupsTest {
         cluster = new TestCluster(
                 dir,
                 3,
-                Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "grpc.group-start", "latest"));
+                Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.group-start", "latest"));
         uid = cluster.createTopic(TOPIC, 1);
         cluster.awaitPreferredLeader(uid);
         client = RaftMqClient.connect(

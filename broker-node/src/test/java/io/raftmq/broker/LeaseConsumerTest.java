@@ -68,7 +68,9 @@ class LeaseConsumerTest {
         cluster = new TestCluster(
                 dir,
                 2,
-                node -> node == 1 ? Map.of("grpc.port", "0") : Map.of("grpc.port", "0", "grpc.group-start", "latest"));
+                node -> node == 1
+                        ? Map.of("grpc.port", "0")
+                        : Map.of("grpc.port", "0", "rocketmq.group-start", "latest"));
         awaitImages(image -> image.featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS);
         client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
         http = new RestClient(cluster.node(1).httpPort());

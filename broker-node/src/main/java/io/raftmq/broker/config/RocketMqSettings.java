@@ -26,7 +26,7 @@ final class RocketMqSettings {
                 Duration.ofMillis(values.number(Setting.ROCKETMQ_DRAIN_TIME)),
                 values.flag(Setting.ROCKETMQ_METRICS),
                 values.integer(Setting.GRPC_PORT),
-                values.oneOf(Setting.GRPC_GROUP_START, List.of("rocketmq", "latest"))
+                values.oneOf(Setting.ROCKETMQ_GROUP_START, List.of("rocketmq", "latest"))
                         .equals("latest"));
         Matcher address = ADDRESS.matcher(settings.sharedAddress());
         if (!settings.sharedAddress().isEmpty()

@@ -251,8 +251,8 @@ public enum Setting {
             -1,
             65_535,
             "Port for RocketMQ 5's gRPC clients, usually 8081; TLS and plaintext. -1 turns it off; 0 takes a free port."),
-    GRPC_GROUP_START(
-            "grpc.group-start",
+    ROCKETMQ_GROUP_START(
+            "rocketmq.group-start",
             ValueKind.TEXT,
             "rocketmq",
             "Where a new group of gRPC consumers starts. rocketmq: at the first message of a partition that has deleted none and holds under 1 GiB, and otherwise like latest. latest: at the time of its subscription; a classic consumer's start time then applies in every partition too."),
