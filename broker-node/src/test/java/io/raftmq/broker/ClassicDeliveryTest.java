@@ -220,6 +220,34 @@ class ClassicDeliveryTest {
     }
 
     @Test
+    void aBroadcastingConsumerGetsWhatArrivedBeforeItAskedForTheEnd() throws Exception {
+        ClassicMember member = connect(1, "early", "tickers", "quotes");
+        member.ask(
+                34,
+                Map.of(),
+                "{'clientID':'early','consumerDataSet':[{'groupName':'tickers','messageModel':'BROADCASTING','consumeFromWhere':'CONSUME_FROM_LAST_OFFSET','subscriptionDataSet':[{'topic':'quotes'}]}]}");
+        long subscribedMs = System.currentTimeMillis();
+        registered(member, "tickers");
+        create("quotes", MESSAGES);
+        Nodes.await("a message is later by the partition's clock too", () -> {
+            send(member, 10, "quotes", "");
+            return offsetAt(member, subscribedMs)
+                    < decided(() -> member.ask(30, Map.of(), "")).number("offset");
+        });
+        long first = offsetAt(member, subscribedMs);
+        long end = decided(() -> member.ask(30, Map.of(), "")).number("offset");
+
+        Nodes.await("it is sent back to the first message", () -> {
+            Command response = member.ask(11, Map.of("queueOffset", "" + end, "maxMsgNums", "32", "sysFlag", "0"), "");
+            assertThat(response.code()).isIn(RETRIED);
+            return response.code() == ResponseCode.PULL_RETRY_IMMEDIATELY
+                    && response.number("nextBeginOffset") <= first;
+        });
+        assertThat(pull(member, first).code()).isZero();
+        assertThat(pull(member, end).code()).as("only once").isEqualTo(ResponseCode.PULL_NOT_FOUND);
+    }
+
+    @Test
     void everyNodeKnowsWhichOffsetsAreOfADeletedTopic() throws Exception {
         String broadcast =
                 "{'clientID':'%s','consumerDataSet':[{'groupName':'caches','messageModel':'BROADCASTING','subscriptionDataSet':[{'topic':'prices'}]}]}";
@@ -241,6 +269,7 @@ class ClassicDeliveryTest {
                 .as("now its offset is of the new topic")
                 .isZero();
 
+        Nodes.await("all messages are in the past", () -> offsetAt(again, System.currentTimeMillis()) == MESSAGES);
         ClassicMember added = connect(3, "b", "caches", "prices");
         added.ask(34, Map.of(), broadcast.formatted("b"));
         long end = decided(() -> added.ask(30, Map.of(), "")).number("offset");
@@ -574,6 +603,11 @@ class ClassicDeliveryTest {
             }
             return response;
         });
+    }
+
+    private static long offsetAt(ClassicMember member, long timeMs) throws Exception {
+        return decided(() -> member.ask(29, Map.of("timestamp", "" + timeMs), ""))
+                .number("offset");
     }
 
     private static Command decided(Callable<Command> request) throws Exception {

@@ -5,6 +5,7 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,12 @@ import java.util.concurrent.CompletableFuture;
 final class BroadcastOffsets {
     private static final int AWAIT_HEARTBEAT_MS = 500;
 
+    /** Longer than a route poll and a rebalance. It limits the repeats if the application itself had asked for the end. */
+    private static final long MAX_LOOK_BACK_MS = 120_000;
+
     private final QueueCalls queues;
+    private final SubscriptionTimes subscribed;
+    private final ConnectionMemory<Reader, Boolean> started = new ConnectionMemory<>();
     private final ConnectionMemory<Queue, Long> given = new ConnectionMemory<>();
     private final ConnectionMemory<Reader, Boolean> recorded = new ConnectionMemory<>();
 
@@ -24,7 +30,8 @@ final class BroadcastOffsets {
 
     private record Reader(String group, Queue queue) {}
 
-    BroadcastOffsets(QueueCalls queues) {
+    BroadcastOffsets(QueueCalls queues, SubscriptionTimes subscribed) {
+        this.subscribed = subscribed;
         this.queues = queues;
     }
 
@@ -33,6 +40,34 @@ final class BroadcastOffsets {
         given.put(
                 exchange.connection(), new Queue(topic.uid(), exchange.request().integer("queueId")), offset);
         return offset;
+    }
+
+    /**
+     * Where a pull should begin. A push consumer without an offset asks for a queue's end only when it takes the queue, and would
+     * miss what has arrived since it subscribed.
+     */
+    CompletableFuture<Long> start(Pull pull, Topic topic) {
+        var member = pull.member();
+        if (member == null
+                || !pull.isBroadcast()
+                || !pull.isPush()
+                || !member.consumer().getConsumeFrom().equals("CONSUME_FROM_LAST_OFFSET")) {
+            return CompletableFuture.completedFuture(pull.offset());
+        }
+        Reader reader = new Reader(pull.group(), new Queue(topic.uid(), pull.partition()));
+        Long end = given.get(pull.connection(), reader.queue());
+        long sinceMs = subscribed.of(pull.group(), member.id(), pull.topic());
+        if (started.get(pull.connection(), reader) != null || end == null || pull.offset() > end || sinceMs == 0) {
+            started.put(pull.connection(), reader, true);
+            return CompletableFuture.completedFuture(pull.offset());
+        }
+        long fromMs = Math.max(sinceMs, System.currentTimeMillis() - MAX_LOOK_BACK_MS);
+        return OffsetHandlers.list(
+                        pull.exchange(), topic, ListOffsetsRequest.newBuilder().setTimeMs(fromMs))
+                .thenApply(found -> {
+                    started.put(pull.connection(), reader, true);
+                    return Math.min(pull.offset(), found.getOffset());
+                });
     }
 
     /**

@@ -73,6 +73,10 @@ final class CommitHandlers {
                 exchange -> ofGroup(exchange, (group, topic) -> commit(exchange, group, topic)));
     }
 
+    SubscriptionTimes subscriptionTimes() {
+        return subscribed;
+    }
+
     private CompletableFuture<Command> ofGroup(
             Exchange exchange, BiFunction<String, Topic, CompletableFuture<Long>> offset) {
         String group = GroupAccess.require(exchange, exchange.request().text("consumerGroup"));

@@ -39,9 +39,11 @@ public final class ConsumeHandlers {
         StalledResets resets = new StalledResets(rebalances);
         MembershipHandlers membership = new MembershipHandlers(context, queues, versions, cohorts);
         membership.register(table);
-        new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets).register(table);
+        CommitHandlers commits =
+                new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets);
+        commits.register(table);
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
-        BroadcastOffsets broadcasts = new BroadcastOffsets(queues);
+        BroadcastOffsets broadcasts = new BroadcastOffsets(queues, commits.subscriptionTimes());
         OffsetHandlers.register(table, context, broadcasts);
         AssignmentHandlers.register(table, context, membership);
         PullHandler pull = new PullHandler(

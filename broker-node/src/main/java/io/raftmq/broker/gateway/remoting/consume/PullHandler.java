@@ -103,7 +103,7 @@ final class PullHandler implements CommandHandler {
                         return positions.move(pull, topic, !sameTopic);
                     }
                     if (!cohorts.standsBy(pull.group(), pull.connection().clientId(), pull.topic())) {
-                        return fetch(pull, topic, waitMs);
+                        return positions.fromStart(pull, topic, () -> fetch(pull, topic, waitMs));
                     }
                     // Orderly consumers settle it by their locks.
                     return positions

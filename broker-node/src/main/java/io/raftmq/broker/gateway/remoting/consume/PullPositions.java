@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,19 @@ final class PullPositions {
         }
         Position last = last(pull);
         return broadcasts.isCurrent(pull, topic, last != null && last.step() != Step.REQUESTED);
+    }
+
+    /** Serves the pull, unless it must first go back to its {@linkplain BroadcastOffsets#start start}. */
+    CompletableFuture<Command> fromStart(Pull pull, Topic topic, Supplier<CompletableFuture<Command>> serve) {
+        return broadcasts
+                .start(pull, topic)
+                .thenCompose(start -> start == pull.offset()
+                        ? serve.get()
+                        : CompletableFuture.completedFuture(respond(
+                                pull,
+                                topic.uid(),
+                                ResponseCode.PULL_RETRY_IMMEDIATELY,
+                                new Fetched(List.of(), start, start, pull.offset()))));
     }
 
     private boolean isOfSameTopic(Pull pull, Topic topic) {

@@ -6,16 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Since when the groups that have members subscribe to each of their topics, by this node's clock. Thread-safe. */
+/** Since when groups and their live members subscribe to each of their topics, by this node's clock. Thread-safe. */
 final class SubscriptionTimes {
-    private final Map<String, Map<String, Long>> byGroup = new ConcurrentHashMap<>();
+    private final Map<String, Map<Key, Long>> byGroup = new ConcurrentHashMap<>();
+
+    /** @param client empty for the group as a whole */
+    private record Key(String client, String topic) {}
 
     void update(String group, List<ClientDirectory.Member> members, long nowMs) {
-        Map<String, Long> before = byGroup.getOrDefault(group, Map.of());
-        Map<String, Long> times = new HashMap<>();
-        members.forEach(member -> member.consumer()
-                .getSubscriptionsList()
-                .forEach(each -> times.computeIfAbsent(each.getTopic(), topic -> before.getOrDefault(topic, nowMs))));
+        Map<Key, Long> before = byGroup.getOrDefault(group, Map.of());
+        Map<Key, Long> times = new HashMap<>();
+        for (ClientDirectory.Member member : members) {
+            for (var each : member.consumer().getSubscriptionsList()) {
+                for (String client : List.of("", member.id())) {
+                    times.computeIfAbsent(new Key(client, each.getTopic()), key -> before.getOrDefault(key, nowMs));
+                }
+            }
+        }
         if (times.isEmpty()) {
             byGroup.remove(group);
         } else {
@@ -25,6 +32,11 @@ final class SubscriptionTimes {
 
     /** 0 if no member subscribes to it. */
     long of(String group, String clientTopic) {
-        return byGroup.getOrDefault(group, Map.of()).getOrDefault(clientTopic, 0L);
+        return of(group, "", clientTopic);
+    }
+
+    /** 0 if that member does not subscribe to it. */
+    long of(String group, String client, String clientTopic) {
+        return byGroup.getOrDefault(group, Map.of()).getOrDefault(new Key(client, clientTopic), 0L);
     }
 }
