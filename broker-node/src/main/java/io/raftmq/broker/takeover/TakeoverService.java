@@ -17,12 +17,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Works off the {@link Backlog}s of groups that have changed between classic and other consumers, or whose dead letters have a
  * reader of the other kind, in the partitions that this node leads. Its threads exist only while there are such groups.
  */
 public final class TakeoverService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeoverService.class);
     private static final long ROUND_MS = 500;
 
     private final Partitions partitions;
@@ -41,8 +44,17 @@ public final class TakeoverService implements AutoCloseable {
         this.ticks = timer.scheduleWithFixedDelay(this::tick, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
-    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
+    /** An exception would cancel the schedule. */
     private void tick() {
+        try {
+            findWork();
+        } catch (RuntimeException e) {
+            LOG.error("cannot list the retries and dead letters to transfer", e);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
+    private void findWork() {
         MetadataImage image = calls.image();
         if ((image.groups() != scanned || image.topics() != scannedTopics)
                 && image.featureLevel() >= FeatureLevel.TAKEOVER) {
