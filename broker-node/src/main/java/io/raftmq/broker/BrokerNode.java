@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
 import io.raftmq.broker.cluster.NotTakenException;
@@ -10,7 +11,6 @@ import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
-import io.raftmq.broker.monitor.export.NodeView;
 import io.raftmq.broker.replica.disk.StartReserve;
 import io.raftmq.broker.tool.recovery.FenceWatch;
 import io.raftmq.broker.tool.recovery.RecoveryFiles;

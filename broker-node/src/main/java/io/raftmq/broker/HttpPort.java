@@ -1,9 +1,9 @@
 package io.raftmq.broker;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.gateway.common.GatewayServices;
-import io.raftmq.broker.monitor.export.NodeView;
 import io.raftmq.broker.web.MonitoringRoutes;
 import io.raftmq.broker.web.console.Console;
 import io.raftmq.broker.web.http.Router;

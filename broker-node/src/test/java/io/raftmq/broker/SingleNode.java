@@ -1,8 +1,8 @@
 package io.raftmq.broker;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.monitor.export.NodeView;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.web;
 
-import io.raftmq.broker.monitor.export.CorruptionLines;
-import io.raftmq.broker.monitor.export.NodeMetrics;
-import io.raftmq.broker.monitor.export.NodeView;
-import io.raftmq.broker.monitor.export.StatusJson;
+import io.raftmq.broker.admin.CorruptionLines;
+import io.raftmq.broker.admin.NodeMetrics;
+import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.admin.StatusJson;
 import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.Router;
 import io.raftmq.broker.web.http.WebResponse;

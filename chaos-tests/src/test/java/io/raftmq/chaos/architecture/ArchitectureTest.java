@@ -99,6 +99,7 @@ final class ArchitectureTest {
             "broker.",
             "web..",
             "tool..",
+            "admin..",
             "monitor..",
             "takeover..",
             "gateway..",

@@ -17,7 +17,7 @@ public final class LogLevels implements Consumer<Map<String, String>> {
     private static final Map<String, List<String>> MOVED = Map.of(
             "web", List.of("console", "http", "inprocess", "rest"),
             "tool", List.of("dump", "migrate", "recovery"),
-            "monitor", List.of("admin", "stats"),
+            "monitor", List.of("stats"),
             "request", List.of("audit", "quota", "routing"),
             "replica", List.of("disk", "host", "read", "runtime"),
             "cluster", List.of("identity"));
@@ -45,8 +45,7 @@ public final class LogLevels implements Consumer<Map<String, String>> {
         for (var parent : MOVED.entrySet()) {
             for (String old : parent.getValue()) {
                 if ((name + ".").startsWith(BROKER + old + ".")) {
-                    String moved = parent.getKey() + "." + (old.equals("admin") ? "export" : old);
-                    return BROKER + moved + name.substring(BROKER.length() + old.length());
+                    return BROKER + parent.getKey() + "." + name.substring(BROKER.length());
                 }
             }
         }

@@ -25,9 +25,7 @@ class LogLevelsTest {
     @CsvSource({
         "host, replica.host.PartitionHost",
         "runtime.PartitionRuntime, replica.runtime.PartitionRuntime",
-        "console.site, web.console.site.Page",
-        "admin, monitor.export.ChangeLog",
-        "admin.ChangeLog, monitor.export.ChangeLog"
+        "console.site, web.console.site.Page"
     })
     void aNameOfRelease020SetsAndRestoresTheMovedLogger(String stored, String moved) {
         Level before = level(moved);

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;

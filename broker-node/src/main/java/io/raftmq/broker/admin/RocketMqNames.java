@@ -1,9 +1,9 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.raftmq.broker.admin.UsageRows.ConsumerRow;
+import io.raftmq.broker.admin.UsageRows.TopicRow;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.monitor.export.UsageRows.ConsumerRow;
-import io.raftmq.broker.monitor.export.UsageRows.TopicRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,6 @@
  * nothing.
  */
 @NullMarked
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,11 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
-import static io.raftmq.broker.monitor.export.Meters.LED_HERE;
+import static io.raftmq.broker.admin.Meters.LED_HERE;
 
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.raftmq.broker.admin.UsageRows.ConsumerRow;
+import io.raftmq.broker.admin.UsageRows.TopicRow;
 import io.raftmq.broker.metrics.PartitionCounters;
-import io.raftmq.broker.monitor.export.UsageRows.ConsumerRow;
-import io.raftmq.broker.monitor.export.UsageRows.TopicRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

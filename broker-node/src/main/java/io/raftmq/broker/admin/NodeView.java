@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;

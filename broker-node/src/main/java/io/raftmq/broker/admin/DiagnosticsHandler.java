@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.monitor.stats.Backlog;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftmq.broker.metrics.SkippedMessages;

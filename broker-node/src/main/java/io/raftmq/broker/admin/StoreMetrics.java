@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.raftmq.store.check.CheckCounters;
 import io.raftmq.store.raft.Scrubber;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.monitor.export;
+package io.raftmq.broker.admin;
 
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
