@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who may read and write retries and dead letters, and how they are transferred, on one node that requires authentication. */
+/** Permissions for retries and dead letters, and how they are transferred, on one node that requires authentication. */
 @Tag("cluster")
 class FailedMessagesTest {
     private static GuardedGateway gateway;

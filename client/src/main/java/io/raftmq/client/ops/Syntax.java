@@ -72,7 +72,7 @@ public final class Syntax {
         return String.join(",", delays.stream().map(Durations::format).toList());
     }
 
-    /** A small number needs its unit: {@code 10} in place of {@code 10GiB} would delete nearly everything. */
+    /** A small number needs its unit: {@code 10} instead of {@code 10GiB} would delete nearly everything. */
     public static long retentionBytes(String text) {
         long bytes = Sizes.parse(text);
         String number = text.strip();

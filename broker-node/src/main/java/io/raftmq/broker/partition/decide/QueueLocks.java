@@ -55,7 +55,7 @@ final class QueueLocks {
         return live.marks().locks().getOrDefault(filter, live.holder());
     }
 
-    /** Takes or renews a lock in place of the client's other one, unless there is a rival. */
+    /** Takes or renews a lock and releases the client's previous one, unless another client's lock conflicts. */
     ClassicQueue take(String group, ClassicQueue live, String client, long filter, long nowMs) {
         ClassicQueue locked = release(live, client);
         if (filter == WHOLE_QUEUE) {

@@ -75,8 +75,8 @@ final class ReplicaEraser {
 
     /**
      * Erases replicas that the metadata has no place for. This node may hear late of a partition that was moved back, and the
-     * replica, which still ran, may have voted and acknowledged since. So it is stopped first, and goes only if metadata as
-     * new as all it did has no place for it either. Else the next round starts it again, with all it has, or asks anew.
+     * replica, which still ran, may have voted and acknowledged since. So it is stopped first, and erased only if metadata
+     * read after the stop confirms the removal. Otherwise the next round restarts it with its data, or checks again.
      *
      * <p>A replica is in no list of the metadata only after its removal from the voters was committed ({@link MembershipMover}). If
      * the partition returns, the store keeps the new, empty replica from acting as the voter that old configurations name.
