@@ -197,7 +197,10 @@ class RequestReplyTest {
                 .isInstanceOfSatisfying(
                         RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.BUSY));
         requester.close();
-        assertThat(waiting).isCompletedExceptionally();
+        assertThatThrownBy(() -> waiting.get(60, TimeUnit.SECONDS))
+                .cause()
+                .isInstanceOfSatisfying(
+                        RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.CLOSED));
     }
 
     private static PushConsumer consumer(Replier replier, String topic, Replier.Answering answering) {
