@@ -63,6 +63,5 @@ listener.external.rocketmq.broker.advertised-port: {{ $.Values.ports.broker }}
 {{- fail (printf "resources.limits.memory is %s, but must hold a heap (jvm.heapMiB) of at least 256 MiB plus 1 GiB; without jvm.heapMiB, give at least 1536Mi" $limit) -}}
 {{- end -}}
 -Xmx{{ $heap }}m
-{{- if and (ge $heap 3072) (not (regexMatch "-XX:[+]Use[A-Za-z0-9]+GC" .Values.jvm.options)) }} -XX:+UseG1GC{{ end }}
 {{- with .Values.jvm.options }} {{ . }}{{ end }}
 {{- end }}

@@ -18,6 +18,7 @@ import io.raftmq.broker.cluster.identity.RaftNameFile;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.config.NodeSizing;
 import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.gateway.FrontEnds;
@@ -89,8 +90,6 @@ import org.slf4j.LoggerFactory;
 
 /** Builds a node's parts in phases, and registers each with the closing order. */
 final class NodeAssembly {
-    private static final int READERS = 2;
-
     private final BrokerConfig config;
     private final LiveSettings settings;
     private final DataDirectory directory;
@@ -129,6 +128,11 @@ final class NodeAssembly {
     Network openNetwork() throws IOException {
         NodeAddresses addresses = closing.add(new NodeAddresses(config));
         EventLoops loops = closing.add(new EventLoops("loop", config.loops()));
+        LoggerFactory.getLogger(NodeAssembly.class)
+                .info(
+                        "node {}: {}",
+                        config.nodeId(),
+                        NodeSizing.of(config).describe(loops.all().size()));
         Access access = Access.of(config.access());
         NodeLogin login = new NodeLogin(access.key(), access.mode() == Access.Mode.REQUIRE);
         PortTls tls = closing.add(PortTls.of(config.clientTls()));
@@ -303,7 +307,7 @@ final class NodeAssembly {
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
         MetadataService meta = storage.meta();
         PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
-        BatchReader reader = closing.add(new BatchReader(READERS, counters));
+        BatchReader reader = closing.add(new BatchReader(NodeSizing.of(config).readers(), counters));
         return new RuntimeServices(
                 config.limits(),
                 PartitionLimits.DEFAULT.with(

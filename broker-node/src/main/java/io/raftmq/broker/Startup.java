@@ -4,6 +4,7 @@ import io.raftmq.broker.cluster.identity.Founder;
 import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
+import io.raftmq.broker.config.NodeSizing;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.client.wire.proto.ListenerInfo;
@@ -76,7 +77,14 @@ final class Startup {
                 .withCopyBytesPerSecond(config.limits().copyBytesPerSecond());
         transport = transport.withConnections(
                 transport.connections().withTls(tls(config.raftTls())).withLocations(locations));
-        return options.withCommitLog(log).withTransport(transport);
+        NodeSizing sizing = NodeSizing.of(config);
+        return options.withCommitLog(log)
+                .withTransport(transport)
+                .withState(new RaftStoreOptions.StateMemory(
+                        sizing.stateCacheBytes(),
+                        sizing.stateWriteBufferBytes(),
+                        options.state().flushInterval(),
+                        sizing.stateJobs()));
     }
 
     static NodeTls tls(BrokerConfig.RaftTls tls) throws IOException {

@@ -88,6 +88,7 @@ class NodeLogTest {
                         "data.dir=" + dir.resolve("data"),
                         "log.segment.bytes=16MiB",
                         "log.segment.bytes: is also set on line 6",
+                        "state write buffer 64 MiB",
                         "member of cluster " + clusterId,
                         "topic orders created",
                         "topic orders changed",

@@ -411,6 +411,7 @@ public record BrokerConfig(
                     "is required when listen.host is " + listenHost + ": clients cannot connect to a wildcard address");
         }
         ListenerSettings.check(this, values);
+        NodeSizing.check(values);
         if (!access.mode.equals("off") && access.keyFile.toString().isEmpty()) {
             values.problem(Setting.ACCESS_KEY_FILE, "is required with access=" + access.mode);
         }

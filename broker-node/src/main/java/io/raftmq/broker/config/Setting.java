@@ -30,6 +30,43 @@ public enum Setting {
             256,
             "Number of event loop threads, which handle socket I/O and run partitions; each connection"
                     + " and each partition is pinned to one. 0: one for every two cores."),
+    NODE_READERS(
+            "node.readers",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            1024,
+            "Number of threads that read messages from the disk. 0: one for each core, from 2 to 64."),
+    NODE_WORKERS(
+            "node.workers",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            1024,
+            "Number of threads with which each of the classic, gRPC and HTTP front ends decompresses and encodes"
+                    + " messages. 0: one for every two cores, from 2 to 32."),
+    STATE_CACHE_BYTES(
+            "state.cache.bytes",
+            ValueKind.SIZE,
+            "0",
+            0,
+            1L << 40,
+            "RocksDB's block cache, outside the heap. 0: an eighth of the heap's size if the memory allows, and"
+                    + " at least 64 MiB."),
+    STATE_WRITE_BUFFER_BYTES(
+            "state.write-buffer.bytes",
+            ValueKind.SIZE,
+            "64MiB",
+            1 << 20,
+            1L << 32,
+            "RocksDB's memtables, outside the heap. A flush needs this much free disk space."),
+    STATE_JOBS(
+            "state.jobs",
+            ValueKind.INTEGER,
+            "0",
+            0,
+            64,
+            "Number of RocksDB's threads for flushes and compactions. 0: one for every four cores, from 2 to 8."),
     NODE_MAX_REPLICAS(
             "node.max-replicas",
             ValueKind.INTEGER,

@@ -34,6 +34,13 @@ public final class StartupValues {
         return entries;
     }
 
+    /** The value of a numeric setting; its default in a configuration that was not read. */
+    public long number(Setting setting) {
+        return values != null
+                ? values.number(setting)
+                : SettingValues.parse(setting, setting.defaultText().orElseThrow());
+    }
+
     boolean allowsOverrides() {
         return values == null || values.flag(Setting.CONFIG_OVERRIDES);
     }

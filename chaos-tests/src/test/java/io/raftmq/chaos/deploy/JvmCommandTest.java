@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code deploy/raftmq} gives a node's JVM, seen by a script in the place of Java, and by Java itself. */
@@ -26,6 +28,33 @@ class JvmCommandTest {
                 flags + " -version");
         Script run = Script.run(environment, "raftmq", "server");
         assertThat(run.exitCode()).as(run.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=768m, 384, Serial, 512",
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=1536m, 512, Serial, 512",
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=17g, 4096, G1, 2048",
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=256g, 8192, G1, 4096",
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=3g -Xmx2g, 2048, G1, 512",
+        "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=2g -Xms1g, 1024, Serial, 512",
+        "server, JAVA_TOOL_OPTIONS, -XX:MaxRAM=2g -XX:MaxRAMPercentage=50 -XX:InitialRAMPercentage=25, 1024, Serial, 512",
+        "server, JDK_JAVA_OPTIONS, -Xmx256m -XX:+UseParallelGC -XX:MaxDirectMemorySize=100m, 256, Parallel, 100",
+        "server, JAVA_OPTS, -Xmx1g -Xmx300m, 300, Serial, 512",
+        "standalone, JAVA_OPTS, -XX:MaxRAM=64g, 512, Serial, 512",
+        "dump, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, 512, G1, 512"
+    })
+    void theJvmIsSizedFromTheMemoryAndTheUsersOptions(
+            String verb, String variable, String flags, long heapMib, String collector, long directMib)
+            throws Exception {
+        Map<String, String> environment = new HashMap<>(
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "RAFTMQ_NO_BUILD", "yes", variable, flags));
+        environment.merge("RAFTMQ_JVM_OPTS", " -XX:+PrintCommandLineFlags -version", String::concat);
+        assertThat(Script.run(environment, "raftmq", verb).output())
+                .contains(
+                        "-XX:MaxHeapSize=" + (heapMib << 20) + " ",
+                        "-XX:+Use" + collector + "GC",
+                        "-XX:MaxDirectMemorySize=" + (directMib << 20) + " ");
     }
 
     @Test

@@ -32,7 +32,7 @@ class PortableScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftmq", "cluster", "quickstart", "lib/common.sh", "lib/nodes.sh"})
+    @ValueSource(strings = {"raftmq", "cluster", "quickstart", "lib/common.sh", "lib/nodes.sh", "lib/sizing.sh"})
     void aScriptUsesNoneOfThem(String script) throws IOException {
         List<String> code = Files.readAllLines(Script.DEPLOY.resolve(script)).stream()
                 .filter(line -> !line.strip().startsWith("#"))

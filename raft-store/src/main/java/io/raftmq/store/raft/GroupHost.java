@@ -112,7 +112,8 @@ public final class GroupHost implements AutoCloseable {
         return new StateOptions(
                 options.directory().resolve("state"),
                 options.state().cacheBytes(),
-                options.state().writeBufferBytes());
+                options.state().writeBufferBytes(),
+                options.state().jobs());
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#start}. */

@@ -3,6 +3,7 @@ package io.raftmq.store.raft;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.api.CommitLogOptions;
+import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.transport.TransportOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,12 +48,18 @@ public record RaftStoreOptions(
      * @param cacheBytes block cache; at least 1 MiB
      * @param writeBufferBytes what may be unflushed; at least 1 MiB
      * @param flushInterval how often the state is flushed even when nobody asks; 100 ms to 5 min
+     * @param jobs threads for flushes and compactions
      */
-    public record StateMemory(long cacheBytes, long writeBufferBytes, Duration flushInterval) {
+    public record StateMemory(long cacheBytes, long writeBufferBytes, Duration flushInterval, int jobs) {
         public StateMemory {
             atLeast("cacheBytes", cacheBytes, MIB);
             atLeast("writeBufferBytes", writeBufferBytes, MIB);
             between("flushInterval", flushInterval, Duration.ofMillis(100), Duration.ofMinutes(5));
+            atLeast("jobs", jobs, 1);
+        }
+
+        public StateMemory(long cacheBytes, long writeBufferBytes, Duration flushInterval) {
+            this(cacheBytes, writeBufferBytes, flushInterval, StateOptions.DEFAULT_JOBS);
         }
     }
 

@@ -72,7 +72,7 @@ final class Database implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
                 .setMaxOpenFiles(OPEN_FILES)
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(options.jobs())
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)

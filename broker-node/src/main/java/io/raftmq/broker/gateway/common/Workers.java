@@ -2,6 +2,8 @@ package io.raftmq.broker.gateway.common;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.NodeSizing;
 import io.raftmq.client.wire.ErrorCode;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,18 +15,19 @@ import java.util.function.Supplier;
 
 /** Threads for work that is too long for an event loop, such as decompression. The queue is bounded. Thread-safe. */
 public final class Workers implements AutoCloseable {
-    private static final int THREADS = 2;
     private static final int QUEUE = 8_192;
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            30,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE),
-            new DefaultThreadFactory("gateway-worker", true));
+    private final ThreadPoolExecutor threads;
 
-    public Workers() {
+    public Workers(BrokerConfig config) {
+        int count = NodeSizing.of(config).workers();
+        threads = new ThreadPoolExecutor(
+                count,
+                count,
+                30,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(QUEUE),
+                new DefaultThreadFactory("gateway-worker", true));
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -51,7 +51,7 @@ public final class RemotingGateway implements Gateway {
     private final BrokerConfig.RocketMq settings;
     private final GatewayCounters counters = new GatewayCounters();
     private final CommandTable table = new CommandTable();
-    private final Workers workers = new Workers();
+    private final Workers workers;
     private final List<PortListener> listeners = new ArrayList<>();
     private final GatewayContext context;
     private final ClientDirectory clients;
@@ -64,6 +64,7 @@ public final class RemotingGateway implements Gateway {
      */
     public RemotingGateway(GatewayServices node, GatewayPeers peers, DueChecks checks) throws IOException {
         this.settings = node.config().rocketMq();
+        this.workers = new Workers(node.config());
         CommandDispatcher dispatcher = new CommandDispatcher(node, table, workers, counters);
         List<Listener> served = node.config().listeners().stream()
                 .filter(Listener::servesRocketMq)

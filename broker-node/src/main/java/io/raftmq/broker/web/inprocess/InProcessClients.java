@@ -49,7 +49,7 @@ public final class InProcessClients implements AutoCloseable {
     private record ConsumerKey(Identity identity, SimpleConsumerOptions options) {}
 
     private final GatewayServices node;
-    private final Workers workers = new Workers();
+    private final Workers workers;
     private final Endpoint self;
 
     /** Closing a producer blocks. */
@@ -71,6 +71,7 @@ public final class InProcessClients implements AutoCloseable {
     /** The host and port are this node's, and appear in error messages. */
     public InProcessClients(GatewayServices node, String host, int port) {
         this.node = node;
+        this.workers = new Workers(node.config());
         this.self = new Endpoint(host, port);
     }
 

@@ -58,7 +58,7 @@ final class BrokerClasses {
                 .redirectErrorStream(true);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         builder.environment().put("RAFTMQ_LOG_LEVEL", "INFO");
-        builder.environment().put("RAFTMQ_JVM_OPTS", C1_ONLY + " -XX:ArchiveClassesAtExit=" + written);
+        builder.environment().put("RAFTMQ_JVM_OPTS", C1_ONLY + " -Xmx512m -XX:ArchiveClassesAtExit=" + written);
         Process node = builder.start();
         StringBuilder log = new StringBuilder();
         try (BufferedReader output = node.inputReader(UTF_8)) {

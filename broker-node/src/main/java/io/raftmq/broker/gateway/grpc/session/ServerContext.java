@@ -12,6 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public record ServerContext(GatewayServices node, Workers workers, GrpcCounters counters, Set<Client> clients) {
     public ServerContext(GatewayServices node) {
-        this(node, new Workers(), new GrpcCounters(), ConcurrentHashMap.newKeySet());
+        this(node, new Workers(node.config()), new GrpcCounters(), ConcurrentHashMap.newKeySet());
     }
 }
