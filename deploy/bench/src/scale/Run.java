@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import nodes.Nodes;
 
 /** All phases for one partition count, on a new cluster. */
 final class Run {
@@ -44,7 +45,7 @@ final class Run {
 
     Result measure(int idleSeconds) throws Exception {
         int victim = partitions.metadataLeader();
-        int observed = victim % Nodes.IDS.size() + 1;
+        int observed = victim % nodes.ids().size() + 1;
         Nodes.Footprint empty = nodes.footprint(observed);
         print("%-48s %8s %10s %9s", "phase", "seconds", "elections", "needless");
         phase("create, until all have a leader", NONE, () -> {
@@ -131,15 +132,15 @@ final class Run {
         double[] after = logBytes();
         print("  %,d partitions are empty", partitions.countEmpty());
         for (int i = 0; i < after.length; i++) {
-            print("  node %d's live log went from %,.0f to %,.0f bytes", Nodes.IDS.get(i), logsBefore[i], after[i]);
+            print("  node %d's live log went from %,.0f to %,.0f bytes", nodes.ids().get(i), logsBefore[i], after[i]);
         }
         return trimmed[0];
     }
 
     private double[] logBytes() throws Exception {
-        double[] bytes = new double[Nodes.IDS.size()];
+        double[] bytes = new double[nodes.ids().size()];
         for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = nodes.metric(Nodes.IDS.get(i), "raftmq_log_live_bytes");
+            bytes[i] = nodes.metric(nodes.ids().get(i), "raftmq_log_live_bytes");
         }
         return bytes;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
+import nodes.Nodes;
 
 /** Measures how a cluster copes with thousands of partitions. The method is in the README. */
 public final class ScaleBench {
@@ -20,7 +21,7 @@ public final class ScaleBench {
                 print(
                         "%n%,d partitions in %s topic(s); 3 nodes and the client share %d cores",
                         Integer.parseInt(count), args[4], Runtime.getRuntime().availableProcessors());
-                Nodes nodes = new Nodes(args[0], Path.of(args[1], "cluster-" + count), Integer.parseInt(args[2]));
+                Nodes nodes = new Nodes(args[0], Path.of(args[1], "cluster-" + count), Integer.parseInt(args[2]), 3);
                 nodes.cluster("start");
                 Duration timeout = Duration.ofSeconds(Integer.parseInt(args[6]));
                 results.add(new Run(nodes, Integer.parseInt(count), Integer.parseInt(args[4]), timeout)

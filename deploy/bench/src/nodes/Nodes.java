@@ -1,4 +1,4 @@
-package scale;
+package nodes;
 
 import java.io.IOException;
 import java.net.URI;
@@ -11,53 +11,59 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three node processes, controlled through {@code deploy/cluster} and observed through /proc and their metrics. */
-final class Nodes {
-    static final List<Integer> IDS = List.of(1, 2, 3);
-
+/** Node processes, controlled through {@code deploy/cluster} and observed through /proc and their metrics. */
+public final class Nodes {
+    private final List<Integer> ids;
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String script;
     private final Path directory;
     private final int basePort;
 
     /** One node's use of resources. The heap is what survives a full collection. */
-    record Footprint(double heapKib, double rssKib, double threads, double files) {}
+    public record Footprint(double heapKib, double rssKib, double threads, double files) {}
 
-    Nodes(String script, Path directory, int basePort) {
+    public Nodes(String script, Path directory, int basePort, int count) {
+        this.ids = IntStream.rangeClosed(1, count).boxed().toList();
         this.script = script;
         this.directory = directory;
         this.basePort = basePort;
     }
 
-    String bootstrap() {
-        return IDS.stream().map(id -> "127.0.0.1:" + (basePort + id)).collect(Collectors.joining(","));
+    public List<Integer> ids() {
+        return ids;
     }
 
-    void cluster(String... arguments) throws Exception {
+    public String bootstrap() {
+        return ids.stream().map(id -> "127.0.0.1:" + (basePort + id)).collect(Collectors.joining(","));
+    }
+
+    public void cluster(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(script, "--dir", directory.toString(), "--base-port", "" + basePort));
+        command.addAll(List.of("--nodes", "" + ids.size()));
         command.addAll(List.of(arguments));
         run(command);
     }
 
     /** CPU seconds of all nodes since they started. */
-    double cpuSeconds() throws IOException {
+    public double cpuSeconds() throws IOException {
         double seconds = 0;
-        for (int id : IDS) {
+        for (int id : ids) {
             seconds += ProcessHandle.of(pid(id)).orElseThrow().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
         }
         return seconds;
     }
 
     /** The value of a metric that has no labels. */
-    double metric(int id, String name) throws Exception {
+    public double metric(int id, String name) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (basePort + 20 + id) + "/metrics")).build();
         return Double.parseDouble(field(http.send(request, HttpResponse.BodyHandlers.ofString()).body(), name + " ", 1));
     }
 
     /** Pauses the node for a full collection, which may cause elections. */
-    Footprint footprint(int id) throws Exception {
+    public Footprint footprint(int id) throws Exception {
         Path process = Path.of("/proc/" + pid(id));
         String status = Files.readString(process.resolve("status"));
         long files;
