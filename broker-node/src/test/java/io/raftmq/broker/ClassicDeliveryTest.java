@@ -536,6 +536,7 @@ class ClassicDeliveryTest {
 
     private static void create(String topic, int messages) throws Exception {
         long uid = cluster.createTopic(topic, 1);
+        cluster.awaitPreferredLeader(uid);
         for (int node = 1; node <= 3; node++) {
             BrokerNode each = cluster.node(node);
             Nodes.await(

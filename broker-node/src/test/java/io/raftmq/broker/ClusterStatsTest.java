@@ -104,7 +104,11 @@ class ClusterStatsTest {
                     now -> now.missingNodes().isEmpty()
                             && now.isComplete()
                             && now.group("billing")
-                                    .filter(group -> group.backlog().inFlight() == 1)
+                                    .filter(group -> group.backlog().inFlight() == 1
+                                            && group.backlog().ready() == 4)
+                                    .isPresent()
+                            && now.lag("archive", "audit")
+                                    .filter(group -> group.backlog().lag() == 1)
                                     .isPresent());
             Backlog backlog = stats.group("billing").orElseThrow().backlog();
             assertThat(backlog)
@@ -121,8 +125,6 @@ class ClusterStatsTest {
             assertThat(partition.report().getMessagesOut()).isEqualTo(4);
             assertThat(partition.report().getFollowersList()).hasSize(2);
 
-            assertThat(stats.lag("archive", "audit").orElseThrow().backlog().lag())
-                    .isEqualTo(1);
             assertThat(stats.lag("unborn", "audit").orElseThrow().backlog().ready())
                     .isEqualTo(3);
             assertThat(stats.lag("billing", "no-such-topic")).isEmpty();

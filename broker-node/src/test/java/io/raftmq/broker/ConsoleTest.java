@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -103,7 +104,7 @@ class ConsoleTest {
                             .body())
                     .contains("<html lang=\"zh\"", "消费组");
         }
-        assertThat(page("/clients")).contains("native");
+        awaitPage("/clients", "native");
         assertThat(page("/audit?audit-q=watcher")).contains("ALTER_USER").doesNotContain("CREATE_TOPIC");
         Matcher assets = Pattern.compile("\"(/assets/[^\"]+)\"").matcher(page("/nodes/1"));
         for (String asset : assets.results().map(found -> found.group(1)).toList()) {
@@ -238,8 +239,7 @@ class ConsoleTest {
                 checkCommands(found);
             }
             assertThat(page("/messages?topic=orders&filter=sql:((")).contains("notice bad");
-            Nodes.await("the tail", () -> page("/messages?topic=orders").contains(other));
-            assertThat(page("/messages?topic=orders")).containsSubsequence(other, Links.message(id));
+            assertThat(awaitPage("/messages?topic=orders", other)).containsSubsequence(other, Links.message(id));
             assertThat(page(other)).contains("ff 00").doesNotContain("body-text");
             assertThat(page(Links.message(id)))
                     .contains("Acknowledged", "message-redeliver", "&lt;img")
@@ -257,13 +257,13 @@ class ConsoleTest {
         try (SimpleConsumer consumer = consumer("audit", "events")) {
             MessageView message = receive(consumer, 1).get(0);
             consumer.retry(message, Duration.ofHours(1));
-            Nodes.await("blocked", () -> page("/groups/audit").contains("Blocked FIFO message groups"));
-            assertThat(page("/")).contains("Blocked FIFO message groups in audit");
+            awaitPage("/groups/audit", "Blocked FIFO message groups");
+            awaitPage("/", "Blocked FIFO message groups in audit");
             Nodes.await(
                     "the ledger",
                     () -> page("/groups/audit")
                             .matches("(?s).*id=\"ledger\".*#ledger\">Retrying<.*data-row=\"events\".*"));
-            assertThat(page("/groups/audit/outstanding?topic=events")).contains(Links.message(message.id()));
+            awaitPage("/groups/audit/outstanding?topic=events", Links.message(message.id()));
         }
         act(
                 "group-alter",
@@ -383,8 +383,7 @@ class ConsoleTest {
             Message message = Message.builder("later").body("x").build();
             MessageId kept = payments.begin(List.of(message)).ids().get(0);
             MessageId dropped = payments.begin(List.of(message)).ids().get(0);
-            Nodes.await("listed", () -> page("/waiting?topic=later").contains(dropped.toString()));
-            assertThat(page("/waiting?topic=later")).contains(timer, "payments");
+            awaitPage("/waiting?topic=later", dropped.toString(), timer, "payments");
             assertThat(page(Links.message(kept))).contains("Transaction open");
             act("timer-cancel", "id", timer, "topic", "later");
             act("transaction-commit", "id", kept);
@@ -406,16 +405,15 @@ class ConsoleTest {
             grpc.headers.put("x-mq-client-id", "third");
             grpc.open("Telemetry", new GrpcRequests("news", "viewers").settings(ClientType.SIMPLE_CONSUMER))
                     .next();
-            String clients = page("/clients");
+            String clients = awaitPage("/clients", "data-row=\"first&lt;b", ">readers<", ">viewers<");
             assertThat(attribute(clients, "(?s)data-row=\"first&lt;b(.*?)</tr>"))
                     .contains(">rocketmq<", ">boss<", ">readers<", "127.0.0.1:");
             assertThat(attribute(clients, "(?s)data-row=\"third\"(.*?)</tr>"))
                     .contains(">grpc<", ">boss<", ">viewers<", "127.0.0.1:");
             assertThat(clients).doesNotContain("first<b>");
-            Nodes.await(
-                    "the conflict",
-                    () -> send(as("boss", "/groups/readers")).body().contains("Members subscribe differently"));
-            assertThat(page("/groups/readers")).contains("sport", "weather").doesNotContain("first<b>");
+            assertThat(awaitPage("/groups/readers", "Members subscribe differently"))
+                    .contains("sport", "weather")
+                    .doesNotContain("first<b>");
         }
     }
 
@@ -554,6 +552,18 @@ class ConsoleTest {
                 .replace("&#39;", "'")
                 .replace("&#34;", "\"")
                 .replace("&amp;", "&");
+    }
+
+    /** For pages that show cached statistics, which can be seconds old or lack the report of a slow node. */
+    private static String awaitPage(String path, String... texts) throws Exception {
+        String[] body = new String[1];
+        Nodes.await(path + " shows " + List.of(texts), () -> {
+            HttpResponse<String> response = send(as("boss", path));
+            body[0] = response.body();
+            assertThat(response.statusCode()).as("%s: %s", path, body[0]).isIn(200, 404);
+            return response.statusCode() == 200 && Stream.of(texts).allMatch(body[0]::contains);
+        });
+        return body[0];
     }
 
     private static String page(String path) throws Exception {

@@ -121,7 +121,7 @@ class DiskSpaceTest {
                 "node 1 leads nothing",
                 () -> full.view().disk().refusesSends()
                         && full.view().store().stats().leading() == 0
-                        && partition("orders").leader() != 1);
+                        && partition("orders").leader() > 1);
 
         RestClient http = new RestClient(full.httpPort());
         try (GrpcProbe grpc = new GrpcProbe(full, null);
@@ -273,8 +273,9 @@ class DiskSpaceTest {
         try (SimpleConsumer consumer = consumer(topic)) {
             Nodes.await(atLeast + " messages of " + topic, () -> {
                 for (MessageView message : consumer.receive(16, Duration.ofSeconds(30), Duration.ofSeconds(1))) {
-                    offsets.add(message.offset());
-                    consumer.ack(message);
+                    if (Acks.taken(consumer, List.of(message))) {
+                        offsets.add(message.offset());
+                    }
                 }
                 return offsets.size() >= atLeast;
             });

@@ -125,7 +125,7 @@ class FilterTest {
         try (SimpleConsumer consumer = consumer("seekers", "sparse", Filter.tags("needle"))) {
             Nodes.await("the needle is found and acked", () -> {
                 List<MessageView> found = consumer.receive(10, Duration.ofSeconds(10), WAIT);
-                assertThat(found).extracting(MessageView::tag).containsOnly("needle");
+                assertThat(found).extracting(MessageView::tag).isSubsetOf("needle");
                 return !found.isEmpty() && Acks.taken(consumer, found);
             });
             assertThat(consumer.receive(10, Duration.ofSeconds(10), WAIT)).isEmpty();

@@ -73,7 +73,7 @@ class FlowControlTest {
         long uid = cluster.createTopic("t", 1);
         Admin admin = client.admin();
         Quota quota = new Quota(Quota.Kind.TOPIC, "t", 20, 0, 0, 0);
-        admin.setQuota(quota);
+        setQuota(quota);
         assertThat(admin.listQuotas()).containsExactly(quota);
         cluster.stop(cluster.leaderOf(uid));
         long begin = System.nanoTime();
@@ -92,7 +92,7 @@ class FlowControlTest {
     @Test
     void aQuotaIsOfTheWholeClusterHoweverManyNodesLead() throws Exception {
         cluster.createTopic("t", 6);
-        client.admin().setQuota(new Quota(Quota.Kind.TOPIC, "t", 30, 0, 0, 0));
+        setQuota(new Quota(Quota.Kind.TOPIC, "t", 30, 0, 0, 0));
         long begin = System.nanoTime();
         try (Producer producer = client.producer()) {
             for (int i = 0; i < 120; i++) {
@@ -130,8 +130,8 @@ class FlowControlTest {
 
     @Test
     void whoCannotWaitIsToldWhy() throws Exception {
-        cluster.createTopic("t", 1);
-        client.admin().setQuota(new Quota(Quota.Kind.CLIENT, "loader", 1, 0, 0, 0));
+        cluster.awaitPreferredLeader(cluster.createTopic("t", 1));
+        setQuota(new Quota(Quota.Kind.CLIENT, "loader", 1, 0, 0, 0));
         ProducerOptions impatient =
                 ProducerOptions.builder().deliveryTimeout(Duration.ofSeconds(5)).build();
         try (Producer producer = client.producer(impatient)) {
@@ -154,7 +154,7 @@ class FlowControlTest {
     @Test
     void aGroupReceivesNoFasterThanItsQuota() throws Exception {
         cluster.awaitPreferredLeader(cluster.createTopic("t", 1)); // each leader counts for itself
-        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "g", 0, 0, 10, 0));
+        setQuota(new Quota(Quota.Kind.GROUP, "g", 0, 0, 10, 0));
         try (Producer producer = client.producer();
                 SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("g")
                         .subscribe("t")
@@ -178,8 +178,8 @@ class FlowControlTest {
     @Test
     void soDoesOneThatReadsByOffsetOrReadsDeadLetters() throws Exception {
         cluster.awaitPreferredLeader(cluster.createTopic("t", 1));
-        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "stream", 0, 0, 10, 0));
-        client.admin().setQuota(new Quota(Quota.Kind.GROUP, "auditor", 0, 0, 10, 0));
+        setQuota(new Quota(Quota.Kind.GROUP, "stream", 0, 0, 10, 0));
+        setQuota(new Quota(Quota.Kind.GROUP, "auditor", 0, 0, 10, 0));
         StreamConsumerOptions streaming = StreamConsumerOptions.builder("stream")
                 .subscribe("t")
                 .startFrom(StartFrom.earliest())
@@ -219,6 +219,18 @@ class FlowControlTest {
             assertThat(Duration.ofNanos(System.nanoTime() - begin))
                     .as("40 dead letters at 10 a second, some at once")
                     .isGreaterThan(Duration.ofMillis(1_500));
+        }
+    }
+
+    /** Adds a quota, and returns once every node enforces it. */
+    private void setQuota(Quota quota) throws Exception {
+        client.admin().setQuota(quota);
+        int quotas = client.admin().listQuotas().size();
+        for (int id = 1; id <= 3; id++) {
+            BrokerNode node = cluster.node(id);
+            Nodes.await(
+                    "node " + id + " has the quota",
+                    () -> node.api().image().quotas().size() == quotas);
         }
     }
 

@@ -33,8 +33,8 @@ class GatewayOwnersTest {
                 gateway.createUser(user, false, new User.Grants(List.of("orders"), List.of(), groups));
             }
             try (RemotingProbe alice = gateway.probe("alice");
-                    RemotingProbe bob = gateway.probe("bob");
-                    RemotingProbe carol = gateway.probe("carol")) {
+                    RemotingProbe bob = gateway.loggedIn("bob");
+                    RemotingProbe carol = gateway.loggedIn("carol")) {
                 Command recall = Command.request(
                         370,
                         Map.of(

@@ -35,7 +35,7 @@ class GatewayToolsTest {
     static void start(@TempDir Path dir) throws Exception {
         gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), Map.of());
         gateway.createUser("admin", true, User.Grants.NONE);
-        admin = gateway.probe("admin");
+        admin = gateway.loggedIn("admin");
         client = gateway.connect("admin", GuardedGateway.PASSWORD);
     }
 

@@ -101,8 +101,13 @@ class GrpcProtocolTest {
     }
 
     @BeforeEach
-    void createTopic() {
+    void createTopic() throws Exception {
         client.admin().createTopic(requests.topic(), 1, TopicSettings.defaults().withMaxMessageBytes(64 << 10));
+        var partition = node.api().image().topic(requests.topic()).orElseThrow().group(0);
+        Nodes.await("a leader", () -> {
+            var replica = node.view().partitions().get(partition);
+            return replica != null && replica.status().leads();
+        });
     }
 
     @AfterEach

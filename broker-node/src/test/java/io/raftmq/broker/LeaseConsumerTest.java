@@ -449,6 +449,7 @@ class LeaseConsumerTest {
                 .orElseThrow()
                 .uid();
         awaitImages(image -> image.topic(uid).isPresent());
+        cluster.awaitPreferredLeader(uid);
     }
 
     private static void awaitImages(Predicate<MetadataImage> condition) throws Exception {

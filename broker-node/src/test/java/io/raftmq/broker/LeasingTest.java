@@ -4,7 +4,6 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.replica.runtime.PartitionStatus;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;
@@ -223,12 +222,7 @@ class LeasingTest {
                         .setCount(lease.getCount())
                         .setLeaseId(lease.getLeaseId())));
         assertThat(ack.getRunsList()).extracting(AckRun::getFirstOffset).containsExactly(0L, 1L, 2L, 3L);
-        PartitionStatus status = node.node.view().partitions().all().stream()
-                .filter(partition -> partition.id().equals(new GroupId(uid, 0)))
-                .findFirst()
-                .orElseThrow()
-                .status();
-        long before = status.appliedIndex();
+        long before = appliedIndex(uid);
 
         // On one connection, so that the poll is waiting when the ack arrives.
         try (WireProbe probe = new WireProbe(node.node.clientPort())) {
@@ -242,7 +236,15 @@ class LeasingTest {
                     .extracting(lease -> lease.getFirstOffset())
                     .containsExactly(4L, 6L, 5L, 7L);
         }
-        assertThat(status.appliedIndex()).isEqualTo(before + 1);
+        assertThat(appliedIndex(uid)).isEqualTo(before + 1);
+    }
+
+    /** Read on the partition's loop, which sends an entry's responses before it publishes the index. */
+    private static long appliedIndex(long uid) throws Exception {
+        var partition = node.node.view().partitions().get(new GroupId(uid, 0));
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        partition.whileLeading(leader -> index.complete(partition.status().appliedIndex()));
+        return index.get();
     }
 
     @Test

@@ -50,7 +50,9 @@ class RebuildTest {
             cluster.start(victim);
             BrokerNode damaged = cluster.node(victim);
             Nodes.await("quarantined", () -> damaged.view().host().quarantined().size() == 1);
-            assertThat(ready(damaged)).startsWith("ready\nquarantined g" + uid + "-0: ");
+            Nodes.await(
+                    "ready, with the quarantine named",
+                    () -> ready(damaged).startsWith("ready\nquarantined g" + uid + "-0: "));
 
             cluster.start(other);
             cluster.produce(uid, 9);
@@ -60,7 +62,7 @@ class RebuildTest {
                 return partition.getTargetReplicasCount() == 0
                         && Set.copyOf(partition.getReplicasList()).equals(Set.copyOf(all));
             });
-            assertThat(ready(damaged)).isEqualTo("ready\n");
+            Nodes.await("ready, without a quarantine", () -> ready(damaged).equals("ready\n"));
 
             // With one of the others gone, every commit needs the new one.
             cluster.stop(other);

@@ -101,7 +101,9 @@ class ReplicaLimitTest {
             client.admin().deleteTopic("big");
             Nodes.await(
                     "also what was not started is erased",
-                    () -> node.view().store().localGroups().size() == 1);
+                    () -> node.view().store().localGroups().size() == 1
+                            && node.view().host().replicaLimit().problem().isEmpty()
+                            && node.view().notReadyBecause().isEmpty());
             assertThat(get(node, "/health/ready")).isEqualTo("ready\n");
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.PushConsumer;
@@ -139,6 +140,10 @@ class RequestReplyTest {
                     return echo(request);
                 })) {
             consumer.start();
+            try (Producer producer = client.producer()) {
+                // Caches the route: a request whose timeout ends during the lookup is never sent.
+                assertThat(producer.partitionCount("slow")).isOne();
+            }
             Message lasting = Message.builder("slow")
                     .body("late")
                     .timeToLive(Duration.ofMinutes(5))
@@ -151,8 +156,8 @@ class RequestReplyTest {
             mayAnswer.countDown();
             Nodes.await("the late reply dropped", () -> requester.stats().lateReplies() > 0);
             // A request that is delivered twice, as it may be when the lead moves, is replied to twice.
-            assertThat(requester.stats())
-                    .isEqualTo(new Requester.Stats(1, 0, 1, requester.stats().lateReplies(), 0));
+            Requester.Stats stats = requester.stats();
+            assertThat(stats).isEqualTo(new Requester.Stats(1, 0, 1, stats.lateReplies(), 0));
             assertThat(requester
                             .request(Message.of("slow", bytes("next")), PATIENCE)
                             .bodyAsString())

@@ -118,6 +118,14 @@ class RestApiTest {
         return values;
     }
 
+    /** A node's report is cached, so it can lack a partition that has just elected its leader. */
+    private static void awaitCompleteStatistics() throws Exception {
+        Nodes.await("complete statistics", () -> {
+            var stats = cluster.node.view().stats().freshCluster().get();
+            return stats.isComplete() && stats.missingNodes().isEmpty();
+        });
+    }
+
     private static JsonNode lag(String target) throws Exception {
         cluster.node.view().stats().freshCluster().get();
         return api.call("watcher", "GET /groups/" + target, "").json();
@@ -147,6 +155,7 @@ class RestApiTest {
         RestContract contract =
                 new RestContract(api, id, held, receive("guards", "guarded").text("/messages/0/receipt"));
         ok("POST /nodes/1/scrub", "{'rate': '100MiB'}");
+        awaitCompleteStatistics();
         contract.checkPermissions();
         contract.checkParameters();
         assertThat(api.call("sender", "POST /topics/other/messages", "{'body': ''}")
@@ -468,6 +477,7 @@ class RestApiTest {
 
     @Test
     void anObserverGetsTheDiagnosis() throws Exception {
+        awaitCompleteStatistics();
         assertThat(api.call("watcher", "GET /cluster/diagnosis", "").json().findValuesAsText("problem"))
                 .contains("the metadata group loses its quorum if one node fails: 1 of 1 voter is up");
     }
@@ -506,7 +516,7 @@ class RestApiTest {
             assertThat(ok("GET" + claim).text("/token")).isEqualTo(Long.toString(token));
             ok("DELETE" + claim);
             assertThat(ok("GET" + claim).text("/status")).isEqualTo("free");
-            assertThat(paged("/clients", "user")).contains("boss");
+            Nodes.await("the client is listed", () -> paged("/clients", "user").contains("boss"));
         }
     }
 
@@ -528,6 +538,7 @@ class RestApiTest {
         ok("DELETE /topics/audited");
         assertThat(ok("PATCH /cluster", "{'defaultPartitions': 1}").text("/defaultPartitions"))
                 .isEqualTo("1");
+        awaitCompleteStatistics();
         assertThat(ok("GET /cluster").json().path("missingNodes")).isEmpty();
         refused(409, "INVALID_PLACEMENT", "POST /nodes/1/drain", "");
         ok("DELETE /nodes/1/drain");
@@ -599,6 +610,7 @@ class RestApiTest {
                     ? "application/json"
                     : options.getOrDefault("-H", "application/x-www-form-urlencoded")
                             .replace("Content-Type: ", "");
+            awaitCompleteStatistics();
             Reply reply = api.call(
                     "boss",
                     options.getOrDefault("-X", body.isEmpty() ? "GET" : "POST") + " " + options.get("url"),

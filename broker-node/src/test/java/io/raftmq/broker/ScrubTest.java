@@ -53,6 +53,9 @@ class ScrubTest {
             cluster.stop(1);
             Files.move(cluster.directory(1), dir.resolve("old disk"));
             cluster.start(1);
+            Nodes.await(
+                    "the repair is counted",
+                    () -> cluster.node(3).view().store().scrubber().entriesRepaired() > 0);
 
             assertThat(cluster.node(3).view().store().scrubber().entriesRepaired())
                     .isEqualTo(1);

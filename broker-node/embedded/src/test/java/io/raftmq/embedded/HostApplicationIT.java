@@ -82,7 +82,11 @@ class HostApplicationIT {
         } finally {
             host.destroyForcibly();
         }
-        assertThat(Files.readString(output))
+        // A busy machine causes these warnings, whatever the class path is.
+        String printed = Files.readString(output)
+                .replaceAll(
+                        "(?m)^.*(the metadata loop stalled for|this process was paused for|the disk hangs:).*$", "");
+        assertThat(printed)
                 .contains(
                         "host netty=4.1.",
                         "host protobuf=works",

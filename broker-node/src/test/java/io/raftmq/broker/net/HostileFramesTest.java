@@ -14,7 +14,6 @@ import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
 import io.raftmq.store.EventLoops;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -176,24 +175,21 @@ class HostileFramesTest {
         try (WireProbe slow = new WireProbe(server.port());
                 WireProbe other = new WireProbe(server.port())) {
             byte[] whole = WireProbe.frame(ApiKey.PING.id(), 0, 1, new byte[0], new byte[large]);
-            slow.send(Arrays.copyOf(whole, large / 2));
-            // Until the first part of the slow one has arrived the other's is served.
-            await(() -> isRefused(other, large));
+            // The server reads one small write at once, so the pong shows that the slow request is first in the room.
+            byte[] ping = WireProbe.frame(ApiKey.PING.id(), 0, 0, new byte[0], new byte[0]);
+            slow.send(ByteBuffer.allocate(ping.length + Frame.PREAMBLE)
+                    .put(ping)
+                    .put(whole, 0, Frame.PREAMBLE)
+                    .array());
+            slow.read().as(PingResponse.parser());
+            slow.send(Arrays.copyOfRange(whole, Frame.PREAMBLE, large / 2));
+            assertThat(large(other, large).code()).isEqualTo(ErrorCode.BUSY);
             other.ask(ApiKey.PING, PingRequest.getDefaultInstance()).as(PingResponse.parser());
             slow.send(Arrays.copyOfRange(whole, large / 2, whole.length));
             assertThat(slow.read().correlation()).isEqualTo(1);
             large(other, large).as(PingResponse.parser());
         }
         awaitNoRequestBytes();
-    }
-
-    private static boolean isRefused(WireProbe probe, int bytes) {
-        try {
-            WireProbe.Reply reply = large(probe, bytes);
-            return (reply.flags() & Frame.ERROR) != 0 && reply.code() == ErrorCode.BUSY;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static WireProbe.Reply large(WireProbe probe, int bytes) throws IOException {

@@ -170,6 +170,7 @@ class PartitionRuntimeTest {
             send(100 + i);
         }
         await(() -> runtime.waitingRequests() == ProposalPump.MAX_IN_FLIGHT + 20);
+        runtime.loop().submit(() -> {}).get(); // a request is counted before it is in the mailbox
         assertThat(group.open()).hasSize(ProposalPump.MAX_IN_FLIGHT);
         group.commitAll();
         await(() -> group.open().size() >= 1);
