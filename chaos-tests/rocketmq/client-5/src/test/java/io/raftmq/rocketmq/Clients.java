@@ -1,5 +1,7 @@
 package io.raftmq.rocketmq;
 
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
@@ -95,6 +97,24 @@ public final class Clients implements AutoCloseable {
         });
         consumer.start();
         return received;
+    }
+
+    /** Waits until every node lists that many members of the consumer's group. Nodes learn of each other's clients with a delay. */
+    @SuppressWarnings("deprecation") // the only way to ask a given node
+    public void awaitMembers(DefaultMQPushConsumer consumer, int count) throws Exception {
+        if (!Broker.isRaftMq()) {
+            return; // RocketMQ's name servers know no members
+        }
+        MQClientAPIImpl api = consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl();
+        for (String node : broker.values("namesrv")) {
+            await(count + " members at " + node, () -> {
+                try {
+                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), 30_000).size() == count;
+                } catch (MQBrokerException noMembers) {
+                    return false;
+                }
+            });
+        }
     }
 
     @Override

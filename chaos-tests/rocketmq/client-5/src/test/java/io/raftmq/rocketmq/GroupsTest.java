@@ -48,6 +48,7 @@ class GroupsTest {
         DefaultMQPushConsumer second = clients.pushConsumer(group, topic.name(), "a || b");
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
+        clients.awaitMembers(first, 2);
         await(
                 "two queues each",
                 () -> topic.takenBy(first).size() == 2 && topic.takenBy(second).size() == 2);

@@ -34,6 +34,7 @@ class BrokerAssignmentTest {
         second.setClientRebalance(false);
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
+        clients.awaitMembers(first, 2);
         await(
                 "two queues and one",
                 () -> topic.takenBy(first).size() * topic.takenBy(second).size() == 2);

@@ -72,7 +72,7 @@ class LateCommitTest {
             DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), "*");
             List<MessageExt> received = collect(consumer);
             await("three messages", () -> received.size() == 3);
-            await("the member", () -> stranger.findConsumerIdList(topic.name(), group) != null);
+            clients.awaitMembers(consumer, 1);
             consumer.getOffsetStore().updateConsumeOffsetToBroker(topic.first(), 3, false);
             consumer.shutdown();
             await("no members", () -> stranger.findConsumerIdList(topic.name(), group) == null);

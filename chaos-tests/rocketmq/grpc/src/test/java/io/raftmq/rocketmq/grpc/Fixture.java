@@ -70,6 +70,15 @@ public final class Fixture implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Partitions with one replica, for tests of exact deliveries. A leader change may repeat a delivery, or lose the response to a
+     * committed lease. Requests to the other nodes are still forwarded.
+     */
+    public Fixture partitionsWithFixedLeaders(int count) {
+        admin().createTopic(topic, count, TopicSettings.defaults().withReplicationFactor(1));
+        return this;
+    }
+
     /** The client's default. */
     public Fixture withTls() {
         tls = true;

@@ -31,7 +31,7 @@ class PushConsumerTest {
 
     @Test
     void twoMembersShareConcurrentSendsToMorePartitionsThanQueues() throws Exception {
-        fixture.partitions(10);
+        fixture.partitionsWithFixedLeaders(10);
         fixture.push(this::accept);
         fixture.push(this::accept);
         Producer producer = fixture.producer();
@@ -55,7 +55,7 @@ class PushConsumerTest {
 
     @Test
     void aMessageThatKeepsFailingBecomesADeadLetterThatCanBeConsumed() throws Exception {
-        fixture.partitions(1).retries(3).push(message -> {
+        fixture.partitionsWithFixedLeaders(1).retries(3).push(message -> {
             received.add(message);
             return ConsumeResult.FAILURE;
         });
@@ -77,7 +77,7 @@ class PushConsumerTest {
 
     @Test
     void aFailureHoldsUpOnlyItsMessageGroup() throws Exception {
-        fixture.partitions(1).retries(1_000).push(message -> {
+        fixture.partitionsWithFixedLeaders(1).retries(1_000).push(message -> {
             boolean blocked = body(message).equals("a1") && !bodies(received).contains("b2");
             return blocked || (body(message).equals("a2") && message.getDeliveryAttempt() == 1)
                     ? ConsumeResult.FAILURE
@@ -96,7 +96,7 @@ class PushConsumerTest {
 
     @Test
     void aSlowListenerKeepsItsMessageBeyondTheLease() throws Exception {
-        fixture.partitions(1).push(message -> {
+        fixture.partitionsWithFixedLeaders(1).push(message -> {
             received.add(message);
             // A message with a message group is leased for 10 s.
             return CompletableFuture.supplyAsync(
