@@ -43,7 +43,7 @@ class ClaimRenewalTest {
         LeaderCalls leaders = new LeaderCalls(routes, connections, threads, options.requestTimeout());
         Duration lease = Duration.ofSeconds(1);
         return ClaimRenewal.begin(
-                new ClaimCalls(leaders, routes, Duration.ofSeconds(1)),
+                new ClaimCalls(leaders, routes, options.requestTimeout()),
                 threads,
                 new ClaimResult(new ClaimKey("t", "g", key), ClaimStatus.GRANTED, 1, lease),
                 IdempotentOptions.byKey("g").withLease(lease));
@@ -62,7 +62,7 @@ class ClaimRenewalTest {
         });
         begin("lost");
         Runnable stop = begin("held");
-        Await.until("tried on", () -> renewals.getOrDefault("held", 0) == 4);
+        Await.until("tried on", () -> renewals.getOrDefault("held", 0) >= 4 && renewals.containsKey("lost"));
         stop.run();
         assertThat(renewals).containsEntry("lost", 1);
     }

@@ -396,7 +396,7 @@ class PushConsumerTest {
         Thread.currentThread().interrupt();
         consumer.close();
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(cluster.count(ApiKey.UNSUBSCRIBE)).isPositive();
+        Await.until("it has left", () -> cluster.count(ApiKey.UNSUBSCRIBE) > 0);
         finish.countDown();
     }
 

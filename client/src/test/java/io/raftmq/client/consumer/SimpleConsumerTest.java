@@ -206,9 +206,14 @@ class SimpleConsumerTest {
         cluster.brokers.forEach(broker -> broker.script(
                 frame -> frame.api() == ApiKey.UNSUBSCRIBE ? Fault.refuse(ErrorCode.NOT_META_LEADER) : null));
         consumer.close();
-        int refused = cluster.count(ApiKey.UNSUBSCRIBE);
-        cluster.brokers.forEach(broker -> broker.script(frame -> null));
-        Await.until("the group is told", () -> cluster.count(ApiKey.UNSUBSCRIBE) > refused);
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        cluster.brokers.forEach(broker -> broker.script(frame -> {
+            if (frame.api() == ApiKey.UNSUBSCRIBE) {
+                told.complete(null);
+            }
+            return null;
+        }));
+        Await.until("the group is told", told::isDone);
     }
 
     /** It would be taken in again, and nobody would get what the group keeps for it. */

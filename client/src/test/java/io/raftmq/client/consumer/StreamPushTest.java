@@ -403,9 +403,7 @@ class StreamPushTest {
         assertThat(Thread.interrupted()).isTrue();
         answer.complete(null);
         consumer.close();
-        assertThat(cluster.count(ApiKey.UNSUBSCRIBE))
-                .as("and once more if its registration is answered only now")
-                .isPositive();
+        Await.until("it has left", () -> cluster.count(ApiKey.UNSUBSCRIBE) > 0);
     }
 
     /** It would hold up its partitions until the cluster loses patience with it. */

@@ -169,7 +169,7 @@ public final class FakeBroker {
             if (answer == null) {
                 frame.retain();
                 var unused = ctx.executor()
-                        .schedule(() -> serve(ctx, frame, fault), 2, TimeUnit.MILLISECONDS)
+                        .schedule(() -> serveParked(ctx, frame, fault), 2, TimeUnit.MILLISECONDS)
                         .addListener(servedOrCancelled -> frame.release());
                 return;
             }
@@ -182,6 +182,13 @@ public final class FakeBroker {
                         frame.apiId(), frame.correlationId(), answer.header(), answer.payload()));
             } else if (answer.payload() != null) {
                 answer.payload().release();
+            }
+        }
+
+        /** A long poll ends with its connection, or it would lease messages that nobody receives. */
+        private void serveParked(ChannelHandlerContext ctx, InboundFrame frame, @Nullable Fault fault) {
+            if (ctx.channel().isActive()) {
+                serve(ctx, frame, fault);
             }
         }
 

@@ -21,6 +21,10 @@ import io.raftmq.client.SendReceipt;
 import io.raftmq.client.SendResult;
 import io.raftmq.client.fake.FakeCluster;
 import io.raftmq.client.fake.Fault;
+import io.raftmq.client.net.ClientThreads;
+import io.raftmq.client.net.Connections;
+import io.raftmq.client.routing.ClusterCalls;
+import io.raftmq.client.routing.Routes;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import java.time.Duration;
@@ -171,15 +175,34 @@ class ProducerTest {
     @Test
     void aHintHealsTheRouteWithoutAskingForMetadata() {
         cluster.createTopic("t", 1);
-        Producer producer = client.producer();
-        producer.send(message(0, "0"));
-        int asked = metadataRequests();
-        cluster.lead("t", 0, 3);
-        cluster.broker(1)
-                .next(ApiKey.PRODUCE, 1, Fault.notLeader(3, cluster.broker(3).port(), 2));
-        producer.send(message(0, "1"));
-        assertThat(metadataRequests()).isEqualTo(asked);
-        assertThat(cluster.broker(3).count(ApiKey.PRODUCE)).isEqualTo(1);
+        ClientOptions options = ClientOptions.builder(cluster.bootstrap()).build();
+        // A whole client also asks for metadata when a handshake takes 200 ms. These connections have no silence
+        // listener.
+        try (ClientThreads threads = new ClientThreads("test", 1);
+                Connections connections = new Connections(options, threads)) {
+            Routes routes = new Routes(connections, options);
+            try (Producer producer = new BatchingProducer(
+                    ProducerOptions.builder().build(),
+                    null,
+                    options.requestTimeout(),
+                    routes,
+                    connections,
+                    new ClusterCalls(routes, connections, threads),
+                    threads,
+                    () -> {})) {
+                producer.send(message(0, "0"));
+                int asked = metadataRequests();
+                cluster.lead("t", 0, 3);
+                cluster.broker(1)
+                        .next(
+                                ApiKey.PRODUCE,
+                                1,
+                                Fault.notLeader(3, cluster.broker(3).port(), 2));
+                producer.send(message(0, "1"));
+                assertThat(metadataRequests()).isEqualTo(asked);
+                assertThat(cluster.broker(3).count(ApiKey.PRODUCE)).isEqualTo(1);
+            }
+        }
     }
 
     private int metadataRequests() {

@@ -62,6 +62,8 @@ final class Cluster implements AutoCloseable {
                         .filter(StoreNode::isOpen)
                         .filter(node ->
                                 node.store().group(id).map(RaftGroup::isLeader).orElse(false))
+                        // The listener is told a moment later, and tests propose with its term.
+                        .filter(node -> node.applier(id).leaderTerm != 0)
                         .findFirst());
     }
 

@@ -58,7 +58,7 @@ class LaggingReplicaTest {
         cluster.start(GROUP);
         cluster.awaitApplied(GROUP, cluster.propose(GROUP, 5, "first "));
         a = cluster.leader(GROUP);
-        b = cluster.follower(GROUP);
+        b = cluster.nodes.stream().filter(node -> node != a).findFirst().orElseThrow();
         c = cluster.nodes.stream()
                 .filter(node -> node != a && node != b)
                 .findAny()

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
+import io.raftmq.store.FreePorts;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.commitlog.CommitLog;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,9 +32,7 @@ final class StoppedStoreTest {
 
     @BeforeEach
     void continueAnEmptyLog(@TempDir Path dir) throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            options = RaftStoreOptions.of(dir, "test", new PeerAddress("127.0.0.1", free.getLocalPort(), 0));
-        }
+        options = RaftStoreOptions.of(dir, "test", new PeerAddress("127.0.0.1", FreePorts.next(), 0));
         options = options.withCommitLog(options.commitLog().withSegments(16 << 20, 1 << 20));
         try (StoppedStore store = StoppedStore.open(options, FAULTS)) {
             continueLog(store, TERM);

@@ -1,7 +1,5 @@
 package io.raftmq.rocketmq;
 
-import org.apache.rocketmq.client.impl.MQClientAPIImpl;
-import org.apache.rocketmq.client.exception.MQBrokerException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
@@ -15,7 +13,9 @@ import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
@@ -105,11 +105,14 @@ public final class Clients implements AutoCloseable {
         if (!Broker.isRaftMq()) {
             return; // RocketMQ's name servers know no members
         }
-        MQClientAPIImpl api = consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl();
+        MQClientAPIImpl api =
+                consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl();
         for (String node : broker.values("namesrv")) {
             await(count + " members at " + node, () -> {
                 try {
-                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), 30_000).size() == count;
+                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), 30_000)
+                                    .size()
+                            == count;
                 } catch (MQBrokerException noMembers) {
                     return false;
                 }

@@ -64,7 +64,8 @@ class SimpleConsumerTest {
 
     @Test
     void aTopicAddedAtRunTimeMissesNothingBesideAnotherFilter() throws Exception {
-        SimpleConsumer old = fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        SimpleConsumer old =
+                fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         SimpleConsumer adding = fixture.simple(fixture.group, fixture.topic + "_first", FilterExpression.SUB_ALL);
         adding.subscribe(fixture.topic, new FilterExpression("n > 4.0", FilterExpressionType.SQL92));
         adding.unsubscribe(fixture.topic + "_first");
@@ -87,7 +88,8 @@ class SimpleConsumerTest {
 
     @Test
     void membersWithDifferentFiltersGetTheirOwnMessages() throws Exception {
-        SimpleConsumer old = fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        SimpleConsumer old =
+                fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         assertThat(old.receive(1, LONG)).isEmpty();
         SimpleConsumer changed = fixture.simple(fixture.group, fixture.topic, new FilterExpression("b"));
 
