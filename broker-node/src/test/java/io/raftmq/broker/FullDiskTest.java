@@ -2,10 +2,12 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +120,41 @@ class FullDiskTest {
             sendPastTheBound(node, node.createTopic("t"));
             assertThat(client.admin().timers(new TopicPartition("far", 0), null, 1_000))
                     .hasSize(FAR);
+        }
+    }
+
+    @Test
+    void onAShortDiskAFloodOfTimersIsRefusedAtOnceAndAlone() throws Exception {
+        Map<String, String> settings =
+                Map.of("log.max.bytes", "256MiB", "disk.trim.percent", "1", "disk.refuse.percent", "100");
+        try (SingleNode node = SingleNode.start(Nodes.config(1, dir.resolve("data"), settings));
+                RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.node.clientPort());
+                Producer producer = client.producer(ProducerOptions.defaults())) {
+            node.createTopic("flood");
+            node.createTopic("modest");
+            Duration hour = Duration.ofHours(1);
+            AtomicInteger sent = new AtomicInteger();
+            Nodes.await("timers are refused", () -> {
+                try {
+                    producer.send(Message.builder("flood")
+                            .body(sent.getAndIncrement() < 10 ? body : new byte[1])
+                            .delay(hour)
+                            .build());
+                    return false;
+                } catch (RaftMqException e) {
+                    assertThat(e.code()).isEqualTo(FailureCode.DISK_FULL);
+                    assertThat(e.retryable()).isTrue();
+                    assertThat(e)
+                            .hasMessageContaining("delayed messages")
+                            .hasMessageNotContaining("did not acknowledge");
+                    return true;
+                }
+            });
+            var refused = producer.sendAsync(
+                    Message.builder("flood").body("late").delay(hour).build());
+            producer.send(Message.builder("flood").body("keyed").dedupeKey("a").build());
+            producer.send(Message.builder("modest").body("timed").delay(hour).build());
+            assertThat(refused.handle((receipt, thrown) -> thrown).get()).hasMessageContaining("delayed messages");
         }
     }
 

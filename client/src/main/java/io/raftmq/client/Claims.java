@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * <p>A quorum commits a claim before it is granted, so it survives a failover. It expires with its lease unless the
  * holder renews it. Every call blocks, retries across leader changes, and throws {@link RaftMqException} if it fails.
- * The code is BUSY if the partition has reached its limit of 1,000,000 claims. Thread-safe.
+ * The code is DISK_FULL if the partition has no room for another claim. Thread-safe.
  */
 public interface Claims {
 
@@ -56,7 +56,7 @@ public interface Claims {
      *   <li>If the key was already processed, the message is acknowledged without calling the listener.
      *   <li>If another delivery is processing the key, this one waits briefly and is then retried later, which costs an
      *       attempt.
-     *   <li>If the cluster cannot be reached, the message is retried later.
+     *   <li>If the claim is refused or the cluster cannot be reached, the message comes again without losing an attempt.
      * </ul>
      *
      * <p>The listener can still run twice for one key in three cases: the consumer dies or cannot reach the cluster

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.broker.partition.query.GroupStandings;
@@ -18,6 +19,7 @@ import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.Producers;
+import io.raftmq.broker.partition.state.StateUsage;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.SpareEntries;
@@ -235,12 +237,16 @@ public final class PartitionMachine {
 
     /** Dedupe keys remembered. */
     public long dedupeKeys() {
-        return state().keyed.table().size();
+        return StateUsage.dedupeKeys(state());
     }
 
     /** Claims held, those kept as succeeded included. */
     public long claims() {
-        return state().claims.table().size();
+        return StateUsage.claims(state());
+    }
+
+    public StateSizes stateSizes() {
+        return StateUsage.sizes(state());
     }
 
     /** The messages in the queue. */

@@ -119,7 +119,7 @@ public final class PartitionSalvage {
 
     private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
         loaded.state.apply(record, at, changes);
-        ReplayAfterGap.noteKeys(record, at.timeMs(), keys);
+        ReplayAfterGap.noteKeys(loaded.state, record, at.timeMs(), keys);
     }
 
     /** The offsets that the replay left free for lost messages. */

@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition;
 
 import io.raftmq.broker.partition.format.DeadLetterLayout;
+import io.raftmq.broker.partition.format.GenerationLayout;
 import io.raftmq.broker.partition.format.KeyTableLayout;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.StateValues;
@@ -85,7 +86,9 @@ public final class StateSurvey {
                 sum.setExpiredLetters(sum.getExpiredLetters() + 1);
             }
         } else {
-            long forgetAtMs = Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
+            long forgetAtMs = GenerationLayout.isRow(key)
+                    ? GenerationLayout.expiryOf(key, value)
+                    : Math.max(KeyTableLayout.CLAIMS.forgetAtMs(key), KeyTableLayout.DEDUPE.forgetAtMs(key));
             if (forgetAtMs > terms.getTimeMs() && forgetAtMs <= nowMs) {
                 sum.setExpiredKeys(sum.getExpiredKeys() + 1);
             }

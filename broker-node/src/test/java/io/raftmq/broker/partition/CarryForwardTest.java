@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Test;
 class CarryForwardTest {
     private static final Retention NOTHING_OLDER_THAN_A_SECOND = new Retention(1_000, -1, 0);
 
-    private final TestPartition p =
-            new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(10_000, 4, 10, 2, 100)));
+    private final TestPartition p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(4, 10, 2, 100)));
 
     private Produced send(CheckedBatch batch) {
         return p.committed(p.leader.decideProduce(batch, p.now));

@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -44,6 +45,10 @@ class ClaimModelTest {
         Random random = new Random(seed);
         for (int step = 0; step < STEPS; step++) {
             String what = "seed " + seed + ", step " + step;
+            p.featureLevel = FeatureLevel.KEY_GENERATIONS - (step < STEPS / 4 ? 1 : 0);
+            if (step % 7 == 0) {
+                p.leader.keyExpiry().decide(1_000, p.now);
+            }
             String key = "k" + random.nextInt(12);
             switch (random.nextInt(10)) {
                 case 0, 1, 2, 3 -> claim(key, random.nextInt(1, 1_000_000), random.nextBoolean(), what);
@@ -56,6 +61,9 @@ class ClaimModelTest {
             commitSome(random);
         }
         commitSome(null);
+        p.now += 60_000; // all successes expire
+        p.committed(p.leader.keyExpiry().decide(1_000, p.now));
+        assertThat(p.state.dump().keySet()).noneMatch(key -> key.startsWith("36") || key.startsWith("37"));
         int packed = p.state.dump().entrySet().stream()
                 .filter(row -> row.getKey().startsWith("3e"))
                 .mapToInt(row -> ClaimCodec.packed(HexFormat.of().parseHex(row.getValue()))

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
-import io.raftmq.broker.partition.model.KeyLimits;
-import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.result.ClaimAnswer;
@@ -152,20 +151,22 @@ class ClaimTest {
 
     @Test
     void atTheBoundNewKeysAreRefusedUntilOthersAreForgotten() {
-        TestPartition small = new TestPartition(PartitionLimits.DEFAULT.withKeys(new KeyLimits(3, 3)));
+        TestPartition small = new TestPartition();
+        small.leader.room().limit(3L * StateSizes.KEY_BYTES);
         for (int i = 0; i < 3; i++) {
             small.committed(small.leader.decideClaim(request("k" + i, 11), small.now));
         }
-        small.refused(small.leader.decideClaim(request("k3", 11), small.now), ErrorCode.BUSY);
+        small.refused(small.leader.decideClaim(request("k3", 11), small.now), ErrorCode.DISK_FULL);
         assertThat(small.committed(small.leader.decideClaim(request("k2", 11), small.now))
                         .token())
                 .as("one that is there is answered")
                 .isEqualTo(3);
         small.now += LEASE + KeyClaim.GRACE_MS;
+        small.committed(small.leader.keyExpiry().decide(HOUR, small.now));
         assertThat(small.committed(small.leader.decideClaim(request("k3", 11), small.now))
                         .token())
                 .isEqualTo(4);
-        assertThat(small.machine.claims()).as("the others went with it").isEqualTo(1);
+        assertThat(small.machine.claims()).as("the others are gone").isEqualTo(1);
     }
 
     private ClaimBatchRequest.Builder batch(long owner, String... keys) {
@@ -200,13 +201,16 @@ class ClaimTest {
     }
 
     @Test
-    void aBatchIsGrantedUpToTheLimitAndRemovesExpiredClaims() {
-        TestPartition small = new TestPartition(PartitionLimits.DEFAULT.withKeys(new KeyLimits(2, 2)));
+    void withoutRoomABatchGetsOnlyTheClaimsItHas() {
+        TestPartition small = new TestPartition();
+        small.leader.room().limit(2L * StateSizes.KEY_BYTES);
+        small.committed(small.leader.decideClaimBatch(batch(1, "a", "b").build(), small.now));
         assertThat(small.committed(small.leader.decideClaimBatch(
                                 batch(1, "a", "b", "c").build(), small.now))
                         .claims())
                 .extracting(ClaimAnswer::verdict)
                 .containsExactly(Verdict.TAKEN, Verdict.TAKEN, null);
+        small.leader.room().limit(Long.MAX_VALUE);
         small.now += LEASE + KeyClaim.GRACE_MS;
         assertThat(small.committed(
                                 small.leader.decideClaimBatch(batch(5, "c", "a").build(), small.now))

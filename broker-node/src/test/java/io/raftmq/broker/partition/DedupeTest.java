@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
-import io.raftmq.broker.partition.model.KeyLimits;
-import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class DedupeTest {
     private static final long WINDOW = 60_000;
 
-    private TestPartition p = new TestPartition();
+    private final TestPartition p = new TestPartition();
 
     private Decision<Produced> sending(long producer, long sequence, @Nullable String... keys) {
         return p.leader.decideProduce(TestBatches.keyed(producer, sequence, keys), WINDOW, p.now);
@@ -45,6 +45,7 @@ class DedupeTest {
 
     @Test
     void whatWasStoredUnderAKeyIsNotStoredAgainWithinTheWindow() {
+        p.featureLevel = FeatureLevel.KEY_GENERATIONS - 1;
         long first = p.now;
         assertThat(send(7, 0, "a").keyed()).containsExactly(stored(0, first));
         p.now += 1_000;
@@ -144,13 +145,15 @@ class DedupeTest {
 
     @Test
     void keysAreForgottenAsOthersComeAndAtTheBoundNewOnesAreRefused() {
-        p = new TestPartition(PartitionLimits.DEFAULT.withKeys(new KeyLimits(1, 3)));
+        p.featureLevel = FeatureLevel.KEY_GENERATIONS - 1;
+        p.leader.room().limit(3L * StateSizes.KEY_BYTES);
         send(7, 0, "a", "b", "c");
-        p.refused(sending(7, 3, "d"), ErrorCode.BUSY);
+        p.refused(sending(7, 3, "d"), ErrorCode.DISK_FULL);
         assertThat(send(7, 3, "b").duplicate())
                 .as("one that is known is answered")
                 .isTrue();
         p.now += WINDOW + 1;
+        p.leader.room().limit(Long.MAX_VALUE);
         assertThat(send(7, 4, "d", "b").duplicate()).isFalse();
         assertThat(p.machine.dedupeKeys()).isEqualTo(2);
         assertThat(p.state.dump().keySet().stream().filter(key -> key.startsWith("3b")))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.ProposedEntry;
-import io.raftmq.broker.partition.model.KeyLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
@@ -29,17 +28,15 @@ class PackedClaimsTest {
 
     private static final class Replica {
         final TestPartition p = new TestPartition();
-        final PartitionLimits limits;
         int level;
 
-        Replica(int level, int maxClaims) {
+        Replica(int level) {
             this.level = level;
-            limits = PartitionLimits.DEFAULT.withKeys(new KeyLimits(maxClaims, 1));
             restart();
         }
 
         void restart() {
-            p.machine = new PartitionMachine(limits, group -> p.settings, () -> level);
+            p.machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> p.settings, () -> level);
             p.machine.load(p.state);
             p.leader = p.machine.startLeading(++p.term);
         }
@@ -76,7 +73,7 @@ class PackedClaimsTest {
         }
     }
 
-    private final Replica r = new Replica(FeatureLevel.PACKED_CLAIMS, 10_000);
+    private final Replica r = new Replica(FeatureLevel.PACKED_CLAIMS);
 
     private static ClaimBatchRequest.Builder claims(int from, int to, long owner) {
         ClaimBatchRequest.Builder batch = ClaimBatchRequest.newBuilder();
@@ -141,10 +138,11 @@ class PackedClaimsTest {
         r.claim(600, 1_200, 1);
         r.restart();
         r.p.now += LEASE + KeyClaim.GRACE_MS - 1;
-        assertThat(r.p.leader.decideForgetClaims(r.p.now)).isEqualTo(new Decision.Done<>(0));
+        assertThat(r.p.leader.keyExpiry().decide(HOUR, r.p.now)).isEqualTo(new Decision.Done<>(false));
         r.p.now++;
-        assertThat(r.p.committed(r.p.leader.decideForgetClaims(r.p.now))).isEqualTo(1_000);
-        assertThat(r.p.committed(r.p.leader.decideForgetClaims(r.p.now))).isEqualTo(200);
+        assertThat(r.p.committed(r.p.leader.keyExpiry().decide(HOUR, r.p.now))).isTrue();
+        assertThat(r.p.machine.claims()).isEqualTo(200L);
+        assertThat(r.p.committed(r.p.leader.keyExpiry().decide(HOUR, r.p.now))).isFalse();
         r.hasRows(0, 0);
         assertThat(r.p.machine.claims()).isZero();
     }
@@ -161,9 +159,9 @@ class PackedClaimsTest {
                 .setAction(ClaimAction.CLAIM_SUCCEED)
                 .setDurationMs(HOUR);
         r.p.waiting(r.decide(batch));
-        Decision<Integer> first = r.p.leader.decideForgetClaims(r.p.now);
-        assertThat(r.p.leader.decideForgetClaims(r.p.now)).isEqualTo(new Decision.Done<>(0));
-        assertThat(r.p.committed(first)).isEqualTo(1);
+        Decision<Boolean> first = r.p.leader.keyExpiry().decide(HOUR, r.p.now);
+        r.p.waiting(r.p.leader.keyExpiry().decide(HOUR, r.p.now));
+        assertThat(r.p.committed(first)).isFalse();
         r.hasRows(1, 0);
         assertThat(r.p.machine.claims()).isEqualTo(1);
         assertThat(r.claim(1, 2, 2)).extracting(ClaimAnswer::verdict).containsExactly(Verdict.SUCCEEDED);
@@ -186,8 +184,8 @@ class PackedClaimsTest {
     void anUpgradedPartitionAnswersAsOneThatNeverPacks() {
         long seed = Long.getLong("chaos.seed", 1);
         Random random = new Random(seed);
-        Replica plain = new Replica(FeatureLevel.PACKED_CLAIMS - 1, 60);
-        Replica upgraded = new Replica(FeatureLevel.PACKED_CLAIMS - 1, 60);
+        Replica plain = new Replica(FeatureLevel.PACKED_CLAIMS - 1);
+        Replica upgraded = new Replica(FeatureLevel.PACKED_CLAIMS - 1);
         Map<String, Long> tokens = new HashMap<>();
         for (int step = 0; step < 1_000; step++) {
             String what = "seed " + seed + ", step " + step;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -31,12 +33,15 @@ import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
+import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionTerms;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -60,10 +65,11 @@ public final class PartitionStateSamples {
     private static final String STATE = "state.";
 
     private final TestPartition p =
-            new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(1_000, 10, 10, 1_000, 10)));
+            new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(1_000, 10, 10, 1_000, 10, 0)));
 
     private PartitionStateSamples() {
         p.now = START;
+        p.featureLevel = FeatureLevel.KEY_GENERATIONS - 1;
     }
 
     public static Map<String, byte[]> write() {
@@ -212,6 +218,48 @@ public final class PartitionStateSamples {
         PartitionMachine machine = new PartitionMachine(PartitionLimits.DEFAULT);
         machine.load(replayed(stored, KINDS));
         verifyContent(machine);
+        verifyKeysStayInForce(stored, machine.groupTimeMs());
+    }
+
+    /** At each feature level, and after new keys, rotations and a restart. */
+    private static void verifyKeysStayInForce(Map<String, byte[]> stored, long nowMs) {
+        TestPartition p = new TestPartition();
+        stored.forEach((name, bytes) -> {
+            if (name.startsWith(STATE)) {
+                p.state.put(HexFormat.of().parseHex(name.substring(STATE.length())), bytes);
+            }
+        });
+        p.index = stored.size();
+        p.now = nowMs;
+        ClaimRequest claim = ClaimRequest.newBuilder()
+                .setGroup("shop")
+                .setKey("order-1")
+                .setOwner(10)
+                .setLeaseMs(60_000)
+                .build();
+        for (int level :
+                List.of(FeatureLevel.KEY_GENERATIONS - 1, FeatureLevel.KEY_GENERATIONS, FeatureLevel.SUPPORTED)) {
+            p.featureLevel = level;
+            p.reload();
+            p.leaderChange();
+            p.committed(p.leader.decideProduce(TestBatches.keyed(-1, 0, "new-" + p.term), p.now));
+            p.committed(p.leader.keyExpiry().decide(PartitionLeader.DEDUPE_WINDOW_MS, p.now));
+            assertThat(p.committed(p.leader.decideProduce(TestBatches.keyed(-1, 0, "order-1"), p.now))
+                            .duplicate())
+                    .isTrue();
+            assertThat(p.committed(p.leader.decideClaim(claim, p.now)).verdict())
+                    .isEqualTo(Verdict.IN_PROGRESS);
+        }
+        p.committed(p.leader.decideSettleClaim(
+                SettleClaimRequest.newBuilder()
+                        .setGroup("shop")
+                        .setKey("order-1")
+                        .setToken(1)
+                        .setAction(ClaimAction.CLAIM_SUCCEED)
+                        .setDurationMs(1_000)
+                        .build(),
+                p.now));
+        assertThat(p.committed(p.leader.decideClaim(claim, p.now)).verdict()).isEqualTo(Verdict.SUCCEEDED);
     }
 
     /** Checks that replaying the stored log gives the stored state, which has keys of these kinds, and returns that state. */

@@ -40,6 +40,7 @@ import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.RetryPolicy;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -86,6 +87,9 @@ final class RandomPartitionLog {
                 900_000,
                 600_000,
                 random.nextBoolean() ? ExpiredTo.EXPIRED_NOWHERE : ExpiredTo.EXPIRED_DEAD_LETTER);
+        p.featureLevel = FeatureLevel.KEY_GENERATIONS - 1;
+        p.leader.decideProduce(TestBatches.keyed(-1, 0, "before the upgrade"), 10_000, p.now);
+        p.featureLevel = FeatureLevel.SUPPORTED;
         for (int step = 0; step < steps; step++) {
             act(random.nextInt(1_000));
         }
@@ -110,7 +114,7 @@ final class RandomPartitionLog {
                         usual.maxGroups(),
                         maxRuns,
                         usual.maxOutstandingMessages())
-                .with(new TransactionLimits(1_000, 256, 500, 30_000, 10));
+                .with(new TransactionLimits(1_000, 256, 500, 30_000, 10, 0));
     }
 
     private void act(int choice) {
@@ -411,6 +415,7 @@ final class RandomPartitionLog {
         p.leader.fireTimers(p.now);
         p.leader.decideOverdue(p.now);
         p.leader.decideExpired(p.now);
+        p.leader.keyExpiry().decide(60_000, p.now);
         switch (random.nextInt(8)) {
             case 0 -> p.leader.decideTrim(new Retention(random.nextInt(120_000), -1, p.index % 2), p.now);
             case 1 -> carry();

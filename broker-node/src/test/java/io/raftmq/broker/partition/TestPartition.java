@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.RetryPolicy;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ public final class TestPartition {
     public PartitionLeader leader;
     public long term = 1;
     public long index;
+    public int featureLevel = FeatureLevel.SUPPORTED;
     public long now = 1_000_000;
     /** Of every group: a message whose lease ran out comes again at once. */
     GroupSettings settings = new GroupSettings(
@@ -51,7 +53,7 @@ public final class TestPartition {
     }
 
     public TestPartition(PartitionLimits limits) {
-        machine = new PartitionMachine(limits, group -> settings);
+        machine = new PartitionMachine(limits, group -> settings, () -> featureLevel);
         machine.load(state);
         leader = machine.startLeading(term);
     }
@@ -119,7 +121,7 @@ public final class TestPartition {
 
     /** Forgets everything in memory. */
     public void reload() {
-        machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> settings);
+        machine = new PartitionMachine(PartitionLimits.DEFAULT, group -> settings, () -> featureLevel);
         machine.load(state);
     }
 

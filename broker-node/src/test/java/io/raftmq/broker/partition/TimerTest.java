@@ -18,10 +18,12 @@ import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyHash;
 import io.raftmq.client.wire.RecordBatch;
+import io.raftmq.client.wire.proto.TransactionTerms;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TimerTest {
@@ -159,7 +161,7 @@ class TimerTest {
 
     @Test
     void aBurstIsFiredInChunksOfWhichFewAreInFlight() {
-        p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(1_000, 4, 10, 2, 0)));
+        p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(4, 10, 2, 0)));
         long t = p.now + 10;
         long[] together = new long[25];
         java.util.Arrays.fill(together, t);
@@ -186,7 +188,7 @@ class TimerTest {
 
     @Test
     void timersBeyondTheWindowInMemoryFireToo() {
-        p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(1_000, 4, 100, 2, 0)));
+        p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(4, 100, 2, 0)));
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             long due = p.now + 1 + (i * 37) % 50;
@@ -201,14 +203,32 @@ class TimerTest {
     }
 
     @Test
-    void aPartitionHoldsNoMoreThanItsBound() {
-        p = new TestPartition(PartitionLimits.DEFAULT.with(new HeldLimits(3, 4, 100, 2, 0)));
+    void withoutRoomOnlyNewTimersAreRefused() {
         send(HeldBatches.timed(p.now + 10, p.now + 20));
-        p.refused(p.leader.decideProduce(HeldBatches.timed(p.now + 10, p.now + 20), p.now), ErrorCode.BUSY);
-        send(HeldBatches.timed(p.now + 10));
-        p.now += 15;
+        p.leader.room().limit(p.machine.stateSizes().timers());
+        p.refused(p.leader.decideProduce(HeldBatches.timed(p.now + 10), p.now), ErrorCode.DISK_FULL);
+        TransactionTerms terms =
+                TransactionTerms.newBuilder().setProducerGroup("shop").build();
+        p.committed(p.leader.decideHalf(TestBatches.half(1), terms, p.now));
+        send(TestBatches.keyed(-1, 0, "a"));
+        p.now += 20;
         fireAll();
         send(HeldBatches.timed(p.now + 10, p.now + 20));
+    }
+
+    @Test
+    void deletingTheRangeOfFiredTimersSparesAllOthers() {
+        send(HeldBatches.timed(p.now + 1_000_000));
+        for (int round = 0; round < 20; round++) {
+            send(HeldBatches.timed(LongStream.range(p.now, p.now + 1_000).toArray()));
+            send(HeldBatches.timed(5));
+            p.now += 900;
+            fireAll();
+        }
+        p.leaderChange();
+        p.now += 1_000_000;
+        fireAll();
+        assertThat(p.machine.endOffset()).isEqualTo(1 + 20 * 1_001);
     }
 
     @Test

@@ -251,12 +251,27 @@ class TransactionMachineTest {
     @Test
     void atTheBoundHalfMessagesAreRefused() {
         TestPartition small =
-                new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(3, 10, 10, 1_000, 100)));
+                new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(3, 10, 10, 1_000, 100, 0)));
         long id = begin(small, 2);
         small.refused(small.leader.decideHalf(TestBatches.half(2), TERMS, small.now), ErrorCode.BUSY);
         assertThat(small.produce(5)).as("others go on").isZero();
         small.committed(small.leader.decideEnd(request(rollback(id)), HeldAccess.ALL, small.now));
         assertThat(begin(small, 2)).isEqualTo(id + 2);
+    }
+
+    @Test
+    void aGroupAtItsLimitStopsNeitherOtherGroupsNorItsOwnRetries() {
+        TestPartition small =
+                new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(4, 10, 10, 1_000, 100, 0)));
+        CheckedBatch batch = TestBatches.half(7, 0, 4, 20);
+        small.committed(small.leader.decideHalf(batch, TERMS, small.now));
+        small.refused(small.leader.decideHalf(TestBatches.half(1), TERMS, small.now), ErrorCode.BUSY);
+        assertThat(small.committed(small.leader.decideHalf(batch, TERMS, small.now))
+                        .duplicate())
+                .isTrue();
+        TransactionTerms other = TERMS.toBuilder().setProducerGroup("other").build();
+        small.committed(small.leader.decideHalf(TestBatches.half(2), other, small.now));
+        small.refused(small.leader.decideHalf(TestBatches.half(1), other, small.now), ErrorCode.BUSY);
     }
 
     @Test
@@ -311,8 +326,8 @@ class TransactionMachineTest {
 
     @Test
     void decisionsAreForgottenInTheOrderOfTheirIds() {
-        TestPartition brief =
-                new TestPartition(PartitionLimits.DEFAULT.with(new TransactionLimits(1_000, 10, 10, 1_000, 100)));
+        TestPartition brief = new TestPartition(
+                PartitionLimits.DEFAULT.with(new TransactionLimits(1_000, 10, 10, 1_000, 100, 5_000)));
         long old = begin(brief, 1);
         assertThat(end(brief, commit(old)).getError()).isZero();
         long open = begin(brief, 1);
@@ -323,6 +338,17 @@ class TransactionMachineTest {
         LongStream.range(late, late + 110).forEach(id -> request.addEnds(rollback(id)));
         brief.committed(brief.leader.decideEnd(request.build(), HeldAccess.ALL, brief.now));
         assertThat(end(brief, rollback(old)).getError()).isEqualTo(ErrorCode.TRANSACTION_DECIDED.id());
+        assertThat(brief.now(brief.leader.decideForgetDecisions(brief.now))).isFalse();
+        brief.now += 5_000;
+        assertThat(brief.now(brief.leader.decideForgetDecisions(brief.now)))
+                .as("one is still open")
+                .isFalse();
+        assertThat(end(brief, commit(open)).getOffset()).isEqualTo(1);
+        assertThat(brief.now(brief.leader.decideForgetDecisions(brief.now))).isFalse();
+        assertThat(end(brief, commit(open)).getOffset())
+                .as("a retry of its commit")
+                .isEqualTo(1);
+        brief.now += 5_000;
         assertThat(brief.committed(brief.leader.decideForgetDecisions(brief.now)))
                 .isTrue();
         assertThat(brief.now(brief.leader.decideForgetDecisions(brief.now))).isFalse();
@@ -330,9 +356,6 @@ class TransactionMachineTest {
         assertThat(end(brief, rollback(old)).getError()).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION.id());
         assertThat(end(brief, commit(old)).getError()).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION.id());
         assertThat(end(brief, commit(late + 109)).getError()).isEqualTo(ErrorCode.TRANSACTION_DECIDED.id());
-        assertThat(end(brief, commit(open)).getOffset())
-                .as("the open one is not forgotten")
-                .isEqualTo(1);
         assertThat(brief.machine.endOffset()).isEqualTo(2);
     }
 

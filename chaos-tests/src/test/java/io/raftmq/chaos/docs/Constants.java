@@ -15,7 +15,7 @@ final class Constants {
     /**
      * Returns a number, or a duration in milliseconds.
      *
-     * @param path a class and a chain of fields, such as {@code KeyLimits.DEFAULT.maxClaims}. An ambiguous class is
+     * @param path a class and a chain of fields, such as {@code TransactionLimits.DEFAULT.maxOpen}. An ambiguous class is
      *     preceded by the end of its package, as in {@code decide/Checks}
      */
     static long number(String path) {

@@ -240,6 +240,7 @@ public final class ClaimPipeline {
             ClaimKey key = taken != null ? taken.key() : listener.keyOf(delivered);
             Claim claim = taken;
             ClaimResult result;
+            ClaimWatch.claiming(delivered);
             try {
                 var unused = Blocking.await(pending);
                 result = claim == null ? null : await(claim, takenNanos);
@@ -252,8 +253,9 @@ public final class ClaimPipeline {
                     }
                 }
             } catch (RaftMqException e) {
-                return listener.unclaimed(delivered, e);
+                return listener.unclaimed(e);
             }
+            ClaimWatch.answered(delivered);
             if (claim == null || result == null) {
                 return listener.claimAndProcess(delivered, key);
             }

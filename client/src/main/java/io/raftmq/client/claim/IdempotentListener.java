@@ -9,6 +9,8 @@ import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.MessageListener;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.net.RequestException;
+import io.raftmq.client.net.RetryLog;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +34,7 @@ final class IdempotentListener implements MessageListener {
     private final Function<IdempotentListener, ClaimPipeline> pipelines;
     private final IdempotentOptions options;
     private final FencedListener listener;
+    private final RetryLog refusals = new RetryLog(LOG);
 
     /** @param renewal begins to renew a claim, and answers what stops that */
     IdempotentListener(
@@ -69,11 +72,13 @@ final class IdempotentListener implements MessageListener {
             return listener.onMessage(message, 0);
         }
         ClaimResult claim;
+        ClaimWatch.claiming(message);
         try {
             claim = claims.claim(key, options.lease(), options.waiting());
         } catch (RaftMqException e) {
-            return unclaimed(message, e);
+            return unclaimed(e);
         }
+        ClaimWatch.answered(message);
         return switch (claim.status()) {
             case GRANTED -> process(message, claim, done -> settle(done, true));
             case SUCCEEDED -> ConsumeResult.SUCCESS;
@@ -81,12 +86,11 @@ final class IdempotentListener implements MessageListener {
         };
     }
 
-    ConsumeResult unclaimed(MessageView message, RaftMqException why) {
-        LOG.warn(
-                "group {}: {} will be retried because its key could not be claimed: {}",
-                options.group(),
-                message.id(),
-                why.toString());
+    /** A push consumer counts no attempt for this result: see {@link ClaimWatch}. */
+    ConsumeResult unclaimed(RaftMqException why) {
+        refusals.failed(
+                "group " + options.group() + ": messages wait because their keys cannot be claimed",
+                RequestException.of(why));
         return ConsumeResult.RETRY;
     }
 

@@ -2,6 +2,7 @@ package io.raftmq.client.consumer;
 
 import io.raftmq.client.MessageView;
 import io.raftmq.client.claim.ClaimPipeline;
+import io.raftmq.client.claim.ClaimWatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ final class HeldMessage {
     private final MessageView message;
     private final boolean suspect;
     private final ClaimPipeline.@Nullable Ticket ticket;
+    private volatile @Nullable ClaimWatch claims;
     private long leaseId;
     private long deadlineNanos;
     private boolean renewing;
@@ -48,6 +50,16 @@ final class HeldMessage {
 
     ClaimPipeline.@Nullable Ticket ticket() {
         return ticket;
+    }
+
+    void watchedBy(ClaimWatch watch) {
+        claims = watch;
+    }
+
+    /** Whether its idempotent listener is still waiting for the claim, or has failed to get an answer. */
+    boolean isUnclaimed() {
+        ClaimWatch watch = claims;
+        return watch != null && watch.isUnclaimed(message);
     }
 
     boolean isSuspect() {

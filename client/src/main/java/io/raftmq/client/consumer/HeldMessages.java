@@ -157,6 +157,9 @@ final class HeldMessages {
 
     /** @param failure null: it succeeded */
     private void settle(HeldMessage mine, @Nullable Failure failure) {
+        if (failure != null && handBackIfUnclaimed(mine)) {
+            return;
+        }
         (failure == null ? counters.succeeded : counters.failed).increment();
         if (!end(mine, failure)) {
             counters.lateAcks.increment(); // it took too long, and the message was given up
@@ -224,15 +227,29 @@ final class HeldMessages {
 
     /** Unless it was begun: visible at once, and no attempt counted. */
     void handBack(HeldMessage mine) {
-        boolean untouched = mine.settleIfNotBegun(lease -> {
-            held.remove(mine.place(), mine);
-            outcomes.handBack(lease);
-            endTurn(mine, false);
-        });
+        boolean untouched = mine.settleIfNotBegun(lease -> handBack(mine, lease));
         if (untouched) {
             claims.cancel(mine);
             endPending(mine);
         }
+    }
+
+    private void handBack(HeldMessage mine, LeasedOffset lease) {
+        held.remove(mine.place(), mine);
+        outcomes.handBack(lease);
+        endTurn(mine, false);
+    }
+
+    /** The application has not seen such a message, so no attempt is counted. Receives pause, since more claims would fail too. */
+    private boolean handBackIfUnclaimed(HeldMessage mine) {
+        if (!mine.isUnclaimed()) {
+            return false;
+        }
+        if (prefetch.pause()) {
+            threads.after(ListenerCall.UNCLAIMED_PAUSE, prefetch::resume);
+        }
+        mine.settle(lease -> handBack(mine, lease));
+        return true;
     }
 
     CompletableFuture<?> handBackAll() {
@@ -266,7 +283,7 @@ final class HeldMessages {
     /** The listener may never return: the message is for another attempt, as if it had failed. */
     private void endHung(HeldMessage mine) {
         String why = "the listener had not returned after " + terms.options().maxProcessing();
-        if (end(mine, new Failure(null, false, why))) {
+        if (!handBackIfUnclaimed(mine) && end(mine, new Failure(null, false, why))) {
             counters.overdue.increment();
             LOG.warn(
                     "group {}: {}: {} will be redelivered: {}",

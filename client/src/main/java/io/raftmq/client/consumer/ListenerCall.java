@@ -3,6 +3,8 @@ package io.raftmq.client.consumer;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.claim.ClaimWatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.slf4j.LoggerFactory;
 final class ListenerCall {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerCall.class);
 
+    /** How long a consumer pauses after a claim has failed. */
+    static final Duration UNCLAIMED_PAUSE = Duration.ofSeconds(1);
+
     private ListenerCall() {}
 
     /** @param settle gets each message's failure, null for a success, and its index, even if the listener throws an error */
@@ -20,11 +25,12 @@ final class ListenerCall {
             String group,
             BatchMessageListener listener,
             List<MessageView> messages,
+            ClaimWatch claims,
             ObjIntConsumer<@Nullable Failure> settle) {
         BatchResult result = BatchResult.retryAll();
         @Nullable Failure thrown = null;
         try {
-            BatchResult said = listener.onMessages(messages);
+            BatchResult said = claims.call(listener, messages);
             result = said == null ? result : said;
         } catch (RuntimeException e) {
             thrown = Failure.thrown(e);

@@ -3,6 +3,7 @@ package io.raftmq.client.consumer;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.claim.ClaimPipeline;
+import io.raftmq.client.claim.ClaimWatch;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ChangeInvisibleResponse;
@@ -126,10 +127,13 @@ final class ListenerDispatch {
 
     private void listen(List<HeldMessage> mine) {
         ClaimPipeline.Ticket ticket = mine.get(0).ticket();
+        ClaimWatch claims = new ClaimWatch();
+        mine.forEach(message -> message.watchedBy(claims));
         ListenerCall.run(
                 terms.options().group(),
                 ticket == null ? listener : one -> Listening.resultOfOne(ticket.process(one.get(0))),
                 mine.stream().map(HeldMessage::message).toList(),
+                claims,
                 (failure, index) -> held.returned(mine.get(index), failure));
     }
 }

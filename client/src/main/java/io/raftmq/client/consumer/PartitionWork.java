@@ -3,6 +3,7 @@ package io.raftmq.client.consumer;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.claim.ClaimWatch;
 import io.raftmq.client.net.ClientThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -136,7 +137,14 @@ final class PartitionWork {
             running++;
         }
         try {
-            ListenerCall.run(options.group(), listener, views, (failure, index) -> settle(batch.get(index), failure));
+            ClaimWatch claims = new ClaimWatch();
+            ListenerCall.run(options.group(), listener, views, claims, (failure, index) -> {
+                if (failure != null && claims.isUnclaimed(views.get(index))) {
+                    repeatAttempt(batch.get(index));
+                } else {
+                    settle(batch.get(index), failure);
+                }
+            });
         } finally {
             ended();
         }
@@ -184,6 +192,14 @@ final class PartitionWork {
 
     private synchronized boolean isStopped() {
         return stopped;
+    }
+
+    /** Its claim has failed, so the application has not seen it. Reading stops once the window behind it is full. */
+    private void repeatAttempt(ReadMessage message) {
+        synchronized (this) {
+            message.returned();
+        }
+        threads.after(ListenerCall.UNCLAIMED_PAUSE, () -> batches.add(List.of(message)));
     }
 
     private void rest(ReadMessage message, Failure failure) {

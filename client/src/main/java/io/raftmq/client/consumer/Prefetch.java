@@ -70,6 +70,7 @@ final class Prefetch {
     private long finished;
     private double meanNanos;
     private int ahead;
+    private boolean paused;
 
     Prefetch(int threads) {
         this.threads = threads;
@@ -126,6 +127,22 @@ final class Prefetch {
         ahead = 0;
     }
 
+    /** Grants no receive until {@link #resume}. Returns false if it was paused already. */
+    synchronized boolean pause() {
+        boolean was = paused;
+        paused = true;
+        return !was;
+    }
+
+    /** Starts slowly, since the calls that ended meanwhile say nothing about the listener's pace. */
+    void resume() {
+        synchronized (this) {
+            paused = false;
+            stalled();
+        }
+        serve();
+    }
+
     /** The consumer closes: partitions that wait get no turn any more. */
     synchronized void clear() {
         waiting.clear();
@@ -136,7 +153,7 @@ final class Prefetch {
     }
 
     private boolean hasTurn() {
-        return !waiting.isEmpty() && free() > ahead / REFILL_FRACTION;
+        return !paused && !waiting.isEmpty() && free() > ahead / REFILL_FRACTION;
     }
 
     private void serve() {

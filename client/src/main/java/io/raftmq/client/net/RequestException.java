@@ -20,7 +20,10 @@ public final class RequestException extends RuntimeException {
 
     private final FailureCode code;
     private final Retry retry;
+
+    /** Negative at a limit that will last: the client does not retry, though the application may later. */
     private final int retryAfterMs;
+
     private final transient @Nullable LeaderHint leader;
     private final boolean outcomeUnknown;
 
@@ -45,8 +48,8 @@ public final class RequestException extends RuntimeException {
         ErrorCode wire = ErrorCode.of(failure.getCode());
         return new RequestException(
                 FailureCode.valueOf(wire.name()),
-                wire.retry(),
-                Math.max(0, failure.getRetryAfterMs()),
+                failure.getRetryAfterMs() < 0 ? Retry.NEVER : wire.retry(),
+                failure.getRetryAfterMs(),
                 failure.hasLeader() ? failure.getLeader() : null,
                 // A broker that met a fault or ran out of time may have begun.
                 failure.getOutcomeUnknown() || wire == ErrorCode.TIMED_OUT || wire == ErrorCode.INTERNAL,
@@ -161,7 +164,7 @@ public final class RequestException extends RuntimeException {
 
     /** The broker's advice, 0 if it gave none. */
     public int retryAfterMs() {
-        return retryAfterMs;
+        return Math.max(0, retryAfterMs);
     }
 
     /** Who may be the leader, or null. */
@@ -185,7 +188,7 @@ public final class RequestException extends RuntimeException {
      * @param context put before the message
      */
     public RaftMqException toPublic(boolean outcomeUnknownAfterAll, String context) {
-        boolean retryable = retry != Retry.NEVER;
+        boolean retryable = retry != Retry.NEVER || retryAfterMs < 0;
         String text = context + getMessage();
         return getCause() == null
                 ? new RaftMqException(code, retryable, outcomeUnknownAfterAll, text)

@@ -160,11 +160,14 @@ class ClaimPipelineTest {
     }
 
     @Test
-    void aFailedClaimFailsTheDeliveryWithoutCallingTheListener() {
+    void aFailedClaimHandsTheMessageBackWithoutCallingTheListener() {
         fault = request -> Fault.refuse(ErrorCode.MALFORMED);
         PushConsumer consumer = consume(1);
-        Await.until("failed", () -> consumer.stats().failed() == 1);
+        Await.until("handed back", () -> cluster.count(ApiKey.CHANGE_INVISIBLE) > 0);
+        assertThat(consumer.stats().failed()).isZero();
         assertThat(processed).isEmpty();
+        fault = request -> null;
+        awaitAcks(consumer, 1);
     }
 
     @Test

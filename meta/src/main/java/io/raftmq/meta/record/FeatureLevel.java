@@ -28,6 +28,9 @@ public final class FeatureLevel {
     /** From here on the claims that a batch takes are stored many in a row. */
     public static final int PACKED_CLAIMS = 3;
 
+    /** From here on a dedupe key or a succeeded claim costs one write, and expired ones are deleted by range. */
+    public static final int KEY_GENERATIONS = 4;
+
     /** From here on queue-bound and exclusive groups have dead letters. */
     public static final int OWNER_DEAD_LETTERS = 3;
 

@@ -39,6 +39,9 @@ final class Database implements AutoCloseable {
     /** The share of a memtable that its Bloom filter takes: about 10 bits for each row of 64 bytes. */
     private static final double MEMTABLE_FILTER_RATIO = 0.02;
 
+    /** Filters and indexes keep up to this share of the cache when data blocks compete: each new key reads them on an event loop. */
+    private static final double FILTER_CACHE_RATIO = 0.8;
+
     private static final int OPEN_FILES = 512;
 
     private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
@@ -61,7 +64,7 @@ final class Database implements AutoCloseable {
 
     static Database open(StateOptions options, FaultHandler faults, Room room, Runnable beforeFlush) {
         NativeLibrary.load();
-        Cache cache = new LRUCache(options.cacheBytes());
+        Cache cache = new LRUCache(options.cacheBytes(), -1, false, FILTER_CACHE_RATIO);
         BloomFilter filter = new BloomFilter(10);
         BackgroundWork work = new BackgroundWork(faults, room, beforeFlush);
         Options rocksOptions = new Options()
@@ -87,6 +90,7 @@ final class Database implements AutoCloseable {
                         .setPartitionFilters(true)
                         .setPinTopLevelIndexAndFilter(true)
                         .setCacheIndexAndFilterBlocks(true)
+                        .setCacheIndexAndFilterBlocksWithHighPriority(true)
                         .setPinL0FilterAndIndexBlocksInCache(true));
         try {
             Directories.createDurably(options.directory());

@@ -3,6 +3,8 @@ package io.raftmq.broker.partition.decide;
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
 import io.raftmq.broker.partition.format.ClaimRecord.PackClaim;
 import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
+import io.raftmq.broker.partition.format.GenerationRecord;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.claim.ClaimRules;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Effect;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
@@ -10,10 +12,8 @@ import io.raftmq.broker.partition.model.claim.ClaimRules.Word;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
-import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.broker.partition.result.ClaimBatchAnswer;
-import io.raftmq.broker.partition.state.Claims;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.Hash128;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
@@ -25,21 +25,22 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims and what their holders say of them; all are committed before they are answered, so no two hold one key. Each new
- * claim takes a few with it whose time is over, so the table is no larger than what was claimed within its times.
+ * Claims and what their holders say of them; all are committed before they are answered, so no two hold one key.
  */
 final class ClaimDecider {
     private static final int FORGOTTEN_AT_ONCE = 8;
-    private static final int FORGOTTEN_WHEN_FULL = 1_000;
-    private static final int RETRY_WHEN_FULL_MS = 1_000;
     private static final int MAX_BATCH = 1_000;
 
     private final Pipeline pipeline;
-    private final Claims applied;
+    private final KeyExpiryDecider expiry;
+    private final StateRoom room;
     private final BooleanSupplier mayPack;
+    private @Nullable String lastGroup;
+    private long lastTable;
 
-    ClaimDecider(Pipeline pipeline, Claims applied, BooleanSupplier mayPack) {
-        this.applied = applied;
+    ClaimDecider(Pipeline pipeline, KeyExpiryDecider expiry, StateRoom room, BooleanSupplier mayPack) {
+        this.expiry = expiry;
+        this.room = room;
         this.mayPack = mayPack;
         this.pipeline = pipeline;
     }
@@ -52,7 +53,7 @@ final class ClaimDecider {
             return refused;
         }
         long time = pipeline.time(nowMs);
-        KeyClaim found = find(hash(request.getGroup(), request.getKey()));
+        KeyClaim found = find(request.getGroup(), hash(request.getGroup(), request.getKey()), time);
         Verdict verdict = ClaimRules.claim(found, 0, time);
         return pipeline.afterAll(
                 found == null || verdict == Verdict.TAKEN
@@ -87,7 +88,7 @@ final class ClaimDecider {
             settled.add(!(settle(group, item, time) instanceof Decision.Refused<?>));
         }
         if (request.getClaimsCount() > 0) {
-            dropExpired(time, Math.min(FORGOTTEN_WHEN_FULL, FORGOTTEN_AT_ONCE * request.getClaimsCount()));
+            expiry.dropClaims(Math.min(MAX_BATCH, FORGOTTEN_AT_ONCE * request.getClaimsCount()), time);
         }
         List<ClaimAnswer> claims = new ArrayList<>(request.getClaimsCount());
         for (ClaimRequest item : request.getClaimsList()) {
@@ -113,26 +114,23 @@ final class ClaimDecider {
 
     private Decision<ClaimAnswer> claim(String group, ClaimRequest request, long time, boolean inBatch) {
         KeyHash key = hash(group, request.getKey());
-        KeyClaim found = find(key);
+        KeyClaim found = find(group, key, time);
         Verdict verdict = ClaimRules.claim(found, request.getOwner(), time);
         if (found != null && (verdict == Verdict.IN_PROGRESS || verdict == Verdict.SUCCEEDED)) {
             return pipeline.afterAll(answer(verdict, found, time));
         }
         if (found == null && !inBatch) {
-            dropExpired(time, FORGOTTEN_AT_ONCE);
+            expiry.dropClaims(FORGOTTEN_AT_ONCE, time);
         }
-        if (found == null && isFull()) {
-            return new Decision.Refused<>(
-                    ErrorCode.BUSY,
-                    "the partition has reached its limit of "
-                            + pipeline.limits().keys().maxClaims() + " claims",
-                    RETRY_WHEN_FULL_MS);
+        Decision.Refused<ClaimAnswer> full = found == null ? room.refusesClaims() : null;
+        if (full != null) {
+            return full;
         }
         long token = found != null && verdict == Verdict.TAKEN_BEFORE
                 ? found.token()
                 : pipeline.view().claims.lastToken() + 1;
         KeyClaim claim = new KeyClaim(token, request.getOwner(), false, time + request.getLeaseMs());
-        ProposedEntry entry = found == null && inBatch && mayPack.getAsBoolean()
+        ProposedEntry entry = found == null && (inBatch || pipeline.keepsGenerations()) && mayPack.getAsBoolean()
                 ? pipeline.append(new PackClaim(key, claim), time)
                 : put(key, found, claim, time);
         return new Decision.Await<>(entry, answer(Verdict.TAKEN, claim, time));
@@ -164,7 +162,7 @@ final class ClaimDecider {
             case UNRECOGNIZED -> throw new IllegalArgumentException("unknown claim action");
         };
         KeyHash key = hash(group, request.getKey());
-        KeyClaim found = find(key);
+        KeyClaim found = find(group, key, time);
         Effect effect = ClaimRules.settle(found, request.getToken(), word);
         if (effect == Effect.LOST) {
             return new Decision.Refused<>(
@@ -176,36 +174,21 @@ final class ClaimDecider {
         if (found == null || effect == Effect.IS_SO) {
             return pipeline.afterAll(found == null ? 0L : found.untilMs());
         }
+        Due held = new Due(key, found.forgetAtMs());
         if (word == Word.RELEASE) {
-            DropClaims record = new DropClaims(List.of(new Due(key, found.forgetAtMs())));
+            PartitionRecord record = pipeline.view().claims.table().find(key) != null
+                    ? new DropClaims(List.of(held))
+                    : new GenerationRecord.FreeKeys(tableOf(group), List.of(key));
             return new Decision.Await<>(pipeline.append(record, time), 0L);
         }
         boolean succeeds = word == Word.SUCCEED;
         long until = time + request.getDurationMs();
+        if (succeeds && pipeline.keepsGenerations()) {
+            PartitionRecord record = new GenerationRecord.CompleteClaim(tableOf(group), held, found.token(), until);
+            return new Decision.Await<>(pipeline.append(record, time), until);
+        }
         KeyClaim claim = new KeyClaim(found.token(), succeeds ? 0 : found.owner(), succeeds, until);
         return new Decision.Await<>(put(key, found, claim, time), until);
-    }
-
-    /** Packed claims take heap on every replica, so their removal must not depend on a later claim. */
-    Decision<Integer> decideForget(long nowMs) {
-        Decision.Refused<Integer> refused = pipeline.refused();
-        if (refused != null) {
-            return refused;
-        }
-        long time = pipeline.time(nowMs);
-        List<Due> expired = applied.expiredPacked(time).stream()
-                .filter(this::isCurrent)
-                .limit(FORGOTTEN_WHEN_FULL)
-                .toList();
-        return expired.isEmpty()
-                ? new Decision.Done<>(0)
-                : new Decision.Await<>(pipeline.append(new DropClaims(expired), time), expired.size());
-    }
-
-    /** False if an entry in flight removes the claim or changes its expiry. */
-    private boolean isCurrent(Due due) {
-        KeyClaim claim = find(due.key());
-        return claim != null && claim.forgetAtMs() == due.forgetAtMs();
     }
 
     private static KeyHash hash(String group, String key) {
@@ -213,25 +196,22 @@ final class ClaimDecider {
         return new KeyHash(hash.high(), hash.low());
     }
 
-    private @Nullable KeyClaim find(KeyHash key) {
-        return pipeline.view().claims.table().find(key);
+    /** Each group has a table, so that one that keeps its successes for long does not keep those of others on disk. */
+    private long tableOf(String group) {
+        if (!group.equals(lastGroup)) {
+            lastGroup = group;
+            lastTable = Hash128.of(group, "").high() | 1; // never that of dedupe keys
+        }
+        return lastTable;
+    }
+
+    private @Nullable KeyClaim find(String group, KeyHash key, long time) {
+        KeyClaim claim = pipeline.view().claims.table().find(key);
+        return claim != null ? claim : pipeline.view().generations.success(tableOf(group), key, time);
     }
 
     private ProposedEntry put(KeyHash key, @Nullable KeyClaim found, KeyClaim claim, long time) {
         return pipeline.append(new PutClaim(key, found == null ? 0 : found.forgetAtMs(), claim), time);
-    }
-
-    private boolean isFull() {
-        return pipeline.view().claims.table().size() >= pipeline.limits().keys().maxClaims();
-    }
-
-    private void dropExpired(long time, int most) {
-        if (pipeline.view().claims.table() instanceof KeyTable.Proposed<KeyClaim> ahead) {
-            List<Due> due = ahead.due(time, isFull() ? FORGOTTEN_WHEN_FULL : most);
-            if (!due.isEmpty()) {
-                pipeline.append(new DropClaims(due), time);
-            }
-        }
     }
 
     private static ClaimAnswer answer(Verdict verdict, KeyClaim claim, long time) {

@@ -1,10 +1,12 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.DedupeRecord.DropKeys;
+import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.keyed.Due;
+import io.raftmq.broker.partition.model.keyed.Generations;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.state.KeyedMessages;
 import io.raftmq.client.wire.MessageTraits;
@@ -19,6 +21,7 @@ import java.util.List;
 final class FreedKeys {
     private final Pipeline pipeline;
     private final List<Due> freed = new ArrayList<>();
+    private final List<KeyHash> freedInGenerations = new ArrayList<>();
 
     FreedKeys(Pipeline pipeline) {
         this.pipeline = pipeline;
@@ -35,6 +38,10 @@ final class FreedKeys {
             return;
         }
         KeyHash key = KeyedMessages.keyOf(traits);
+        KeyedMessage recent = pipeline.view().generations.message(key);
+        if (recent != null && recent.heldId() == heldId) {
+            freedInGenerations.add(key);
+        }
         KeyedMessage taken = pipeline.view().keyed.table().find(key);
         if (taken != null && taken.heldId() == heldId) {
             freed.add(new Due(key, taken.forgetAtMs()));
@@ -43,11 +50,15 @@ final class FreedKeys {
 
     /** Adds the record that lets go of the messages, and what it frees. */
     ProposedEntry append(PartitionRecord letGo, long timeMs) {
-        if (freed.isEmpty()) {
-            return pipeline.append(letGo, timeMs);
+        List<PartitionRecord> records = new ArrayList<>(List.of(letGo));
+        if (!freed.isEmpty()) {
+            records.add(new DropKeys(List.copyOf(freed)));
         }
-        ProposedEntry entry = pipeline.append(letGo, new DropKeys(List.copyOf(freed)), timeMs);
+        if (!freedInGenerations.isEmpty()) {
+            records.add(new GenerationRecord.FreeKeys(Generations.DEDUPE, List.copyOf(freedInGenerations)));
+        }
         freed.clear();
-        return entry;
+        freedInGenerations.clear();
+        return pipeline.appendTogether(records, timeMs);
     }
 }

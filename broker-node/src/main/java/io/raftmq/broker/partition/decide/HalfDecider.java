@@ -15,6 +15,7 @@ import io.raftmq.broker.partition.model.transaction.CheckWindow;
 import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
+import io.raftmq.broker.partition.model.transaction.TransactionLimits;
 import io.raftmq.broker.partition.model.transaction.Transactions;
 import io.raftmq.broker.partition.result.HalfMessage;
 import io.raftmq.client.wire.ErrorCode;
@@ -39,13 +40,17 @@ import org.jspecify.annotations.Nullable;
 final class HalfDecider {
     private static final int MAX_ENDS = 1_000;
     private static final long MAX_CHECK_BYTES = 1 << 20;
-    private static final int RETRY_WHEN_FULL_MS = 1_000;
 
     /** Producers are started only after a restore has ended. */
     private static final long GRACE_AFTER_RESTORE_MS = 3_600_000;
 
     private final Pipeline pipeline;
     private final CheckWindow window;
+
+    /** All transactions below this id were decided at {@link #decidedAtMs}. */
+    private long decidedBelow;
+
+    private long decidedAtMs;
 
     HalfDecider(Pipeline pipeline, CheckWindow window) {
         this.pipeline = pipeline;
@@ -66,15 +71,21 @@ final class HalfDecider {
                     "a batch of half messages may have at most " + mostBytes + " bytes",
                     0);
         }
-        int count = batch.header().count();
-        int most = pipeline.limits().transactions().maxOpen();
-        return transactions().size() + (long) count <= most
+        return null;
+    }
+
+    /** A group may have as many as it leaves free of twice the limit, so groups that resolve nothing leave room for the others. */
+    <A> Decision.@Nullable Refused<A> tooManyOpen(String group, int count, AppliedTransactions applied) {
+        long free =
+                2L * pipeline.limits().transactions().maxOpen() - transactions().size() - count;
+        int open = applied.sizeOf(group);
+        return open + count <= free
                 ? null
-                : new Decision.Refused<>(
+                : Decision.Refused.lasting(
                         ErrorCode.BUSY,
-                        "the partition has " + transactions().size() + " unresolved transactions, and the limit is "
-                                + most + "; commit or roll back some",
-                        RETRY_WHEN_FULL_MS);
+                        "producer group " + group + " has " + open + " of the partition's "
+                                + transactions().size()
+                                + " unresolved transactions, and may begin no more; commit or roll back some, or run a producer that answers their checks");
     }
 
     /** The record that goes before a batch of half messages. */
@@ -181,17 +192,22 @@ final class HalfDecider {
     }
 
     /** Forgets decisions that are older than is remembered; answers whether there was enough to be worth it. */
-    Decision<Boolean> decideForget(long nowMs) {
+    Decision<Boolean> decideForget(AppliedTransactions applied, long nowMs) {
         Decision.Refused<Boolean> refused = pipeline.refused();
         if (refused != null) {
             return refused;
         }
-        long remembered = pipeline.limits().transactions().remembered();
-        long below = pipeline.view().head.held().nextId() - remembered;
-        if (below - transactions().forgottenBelow() < remembered / 10) {
+        TransactionLimits limits = pipeline.limits().transactions();
+        if (decidedBelow - transactions().forgottenBelow() < limits.remembered() / 10) {
+            decidedBelow =
+                    Math.min(applied.firstOpenId(), pipeline.view().head.held().nextId() - limits.remembered());
+            decidedAtMs = nowMs;
+        }
+        if (decidedBelow - transactions().forgottenBelow() < limits.remembered() / 10
+                || nowMs - decidedAtMs < limits.rememberedMs()) {
             return new Decision.Done<>(false);
         }
-        return new Decision.Await<>(pipeline.append(new ForgetDecisions(below), pipeline.time(nowMs)), true);
+        return new Decision.Await<>(pipeline.append(new ForgetDecisions(decidedBelow), pipeline.time(nowMs)), true);
     }
 
     /** Notes what is to be decided; answers what keeps it from being, or null. */

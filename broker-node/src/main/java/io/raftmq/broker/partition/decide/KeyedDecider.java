@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.format.DedupeRecord.DropKeys;
 import io.raftmq.broker.partition.format.DedupeRecord.SkipKeyed;
 import io.raftmq.broker.partition.format.DedupeRecord.Slot;
 import io.raftmq.broker.partition.format.DedupeRecord.StoreKeyed;
+import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
@@ -11,8 +12,8 @@ import io.raftmq.broker.partition.model.dedupe.Sieve;
 import io.raftmq.broker.partition.model.dedupe.Sieve.Sifted;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.keyed.Due;
+import io.raftmq.broker.partition.model.keyed.Generations;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
-import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.partition.state.KeyedMessages;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -27,20 +28,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches whose messages must not be stored twice under their keys within the window. A batch has keys on all its messages
  * or on none; one that is held has one message. A key is taken when its message is stored, and free again if that is
- * cancelled or rolled back. Each new batch takes some keys with it whose time is over, so the table is no larger than what was sent
- * within the window.
+ * cancelled or rolled back.
  */
 final class KeyedDecider {
     private static final int FORGOTTEN_AT_ONCE = 8;
     /** What the entry says of each message beside the batch: new, or a repeat of which offset. */
     private static final int MOST_SLOT_BYTES = 11;
 
-    private static final int FORGOTTEN_WHEN_FULL = 5_000;
-    private static final int RETRY_WHEN_FULL_MS = 1_000;
-
     private final Pipeline pipeline;
+    private final KeyExpiryDecider expiry;
+    private final StateRoom room;
 
-    KeyedDecider(Pipeline pipeline) {
+    KeyedDecider(Pipeline pipeline, KeyExpiryDecider expiry, StateRoom room) {
+        this.expiry = expiry;
+        this.room = room;
         this.pipeline = pipeline;
     }
 
@@ -67,10 +68,12 @@ final class KeyedDecider {
                 : null;
     }
 
-    /** Stores what is new of the batch. Its sequence has been checked. */
-    Decision<Produced> store(CheckedBatch batch, SendTerms terms, long time) {
+    /** Stores what is new of the batch. Its sequence has been checked. Repeats need no room. */
+    Decision<Produced> store(
+            CheckedBatch batch, SendTerms terms, Decision.@Nullable Refused<Produced> noRoomToHold, long time) {
         long windowMs = terms.dedupeWindowMs();
-        forget(batch.header().count(), time); // before they are looked up: what is found must still be there then
+        // Before the lookups: what they find must still be there afterwards.
+        expiry.dropKeys(FORGOTTEN_AT_ONCE + 2 * batch.header().count(), time);
         List<Sifted> sifted = sift(batch.traits(), batch.header(), terms, time);
         Produced unsure = undecided(sifted);
         if (unsure != null) {
@@ -83,13 +86,12 @@ final class KeyedDecider {
         if (sifted.stream().allMatch(Sifted::repeated)) {
             return skip(batch.header(), sifted, time);
         }
-        long added = sifted.stream().filter(message -> message.found() == null).count();
-        if (pipeline.view().keyed.table().size() + added > bound()) {
-            return new Decision.Refused<>(
-                    ErrorCode.BUSY,
-                    "the partition has reached its limit of " + bound()
-                            + " dedupe keys; shorten the topic's dedupe window or add partitions",
-                    RETRY_WHEN_FULL_MS);
+        Decision.Refused<Produced> full = Checks.first(noRoomToHold, room.refusesDedupeKeys());
+        if (full != null) {
+            return full;
+        }
+        if (pipeline.keepsGenerations()) {
+            prepareGenerations(batch.traits(), sifted, windowMs, time);
         }
         StoreKeyed record = new StoreKeyed(batch.header(), batch.traits(), batch.index(), windowMs, slots(sifted));
         if (batch.header().kind().isHeld()) {
@@ -127,10 +129,7 @@ final class KeyedDecider {
     Decision<Produced> repeated(CheckedBatch batch, long time) {
         List<Produced.Stored> stored = new ArrayList<>();
         for (int slot = 0; slot < batch.header().count(); slot++) {
-            KeyedMessage known = pipeline.view()
-                    .keyed
-                    .table()
-                    .find(KeyedMessages.keyOf(batch.traits().get(slot)));
+            KeyedMessage known = find(KeyedMessages.keyOf(batch.traits().get(slot)));
             stored.add(known == null ? new Produced.Stored(-1, -1, true) : Produced.Stored.of(known, true));
         }
         return pipeline.afterAll(new Produced(stored.get(0).offset(), time, true, stored));
@@ -153,8 +152,7 @@ final class KeyedDecider {
         for (int slot = 0; slot < header.count(); slot++) {
             keys.add(KeyedMessages.keyOf(traits.get(slot)));
         }
-        return Sieve.sift(
-                keys, view.keyed.table()::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
+        return Sieve.sift(keys, this::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
     }
 
     private static List<Slot> slots(List<Sifted> sifted) {
@@ -175,18 +173,24 @@ final class KeyedDecider {
                 .toList();
     }
 
-    private void forget(int coming, long time) {
-        KeyTable<KeyedMessage> table = pipeline.view().keyed.table();
-        if (table instanceof KeyTable.Proposed<KeyedMessage> ahead) {
-            boolean full = table.size() + coming > bound();
-            List<Due> due = ahead.due(time, full ? FORGOTTEN_WHEN_FULL : FORGOTTEN_AT_ONCE + 2 * coming);
-            if (!due.isEmpty()) {
-                pipeline.append(new DropKeys(due), time);
-            }
-        }
+    private @Nullable KeyedMessage find(KeyHash key) {
+        KeyedMessage recent = pipeline.view().generations.message(key);
+        return recent != null ? recent : pipeline.view().keyed.table().find(key);
     }
 
-    private int bound() {
-        return pipeline.limits().keys().maxDedupeKeys();
+    /** Opens the table, and deletes the replaced keys from below feature level 4, which could outlast their successors. */
+    private void prepareGenerations(BatchTraits traits, List<Sifted> sifted, long windowMs, long time) {
+        if (!pipeline.view().generations.takesDedupeKeys()) {
+            pipeline.append(new GenerationRecord.RotateKeys(Generations.DEDUPE, windowMs), time);
+        }
+        for (int slot = 0; slot < sifted.size(); slot++) {
+            if (!sifted.get(slot).repeated() && sifted.get(slot).found() != null) {
+                KeyHash key = KeyedMessages.keyOf(traits.get(slot));
+                KeyedMessage replaced = pipeline.view().keyed.table().find(key);
+                if (replaced != null) {
+                    pipeline.append(new DropKeys(List.of(new Due(key, replaced.forgetAtMs()))), time);
+                }
+            }
+        }
     }
 }

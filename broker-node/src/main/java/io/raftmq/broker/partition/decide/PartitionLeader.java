@@ -88,6 +88,8 @@ public final class PartitionLeader {
     private final CopyDecider copy;
     private final TrimDecider trim;
     private final ClaimDecider claim;
+    private final KeyExpiryDecider keyExpiry;
+    private final StateRoom room;
     private final DeadLetterDecider deadLetters;
     private final FailureDecider failures;
     private final RetryCounts counts = new RetryCounts();
@@ -115,8 +117,10 @@ public final class PartitionLeader {
         reads = new OffsetReads(pipeline, applied.head.endOffset());
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
         transactions = applied.appliedTransactions();
+        keyExpiry = new KeyExpiryDecider(pipeline);
+        room = new StateRoom(applied);
         produce = new ProduceDecider(
-                pipeline, applied, halves, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
+                pipeline, applied, halves, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
         MessagePlaces places = new MessagePlaces(reader, applied, queue);
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
@@ -137,7 +141,8 @@ public final class PartitionLeader {
         trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
-        claim = new ClaimDecider(pipeline, applied.claims, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
+        claim = new ClaimDecider(
+                pipeline, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
         ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters, takeover);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
     }
@@ -184,7 +189,7 @@ public final class PartitionLeader {
 
     /**
      * As without {@code dedupeWindowMs}: how long the keys of messages that have one are remembered. What was stored under
-     * its key within that time is answered as it was stored then. BUSY too when too many keys are remembered.
+     * its key within that time is answered as it was stored then. DISK_FULL if new keys have no {@link #room}.
      */
     public Decision<Produced> decideProduce(CheckedBatch batch, long dedupeWindowMs, long nowMs) {
         return decideSend(batch, null, dedupeWindowMs, HeldAccess.NO_OWNER, nowMs);
@@ -250,7 +255,7 @@ public final class PartitionLeader {
 
     /** Forgets decisions on transactions that are older than is remembered; answers whether there were enough of them. */
     public Decision<Boolean> decideForgetDecisions(long nowMs) {
-        return halves.decideForget(nowMs);
+        return halves.decideForget(transactions, nowMs);
     }
 
     /**
@@ -473,7 +478,7 @@ public final class PartitionLeader {
 
     /**
      * Claims a key for a group, or only looks who has it. Who gets it is told so once that is committed; others, what keeps
-     * them. INVALID_ARGUMENT, BUSY (table at its bound).
+     * them. INVALID_ARGUMENT, DISK_FULL.
      */
     public Decision<ClaimAnswer> decideClaim(ClaimRequest request, long nowMs) {
         return request.getLook() ? claim.decideLook(request, nowMs) : claim.decideClaim(request, nowMs);
@@ -489,9 +494,12 @@ public final class PartitionLeader {
         return claim.decideBatch(request, nowMs);
     }
 
-    /** Removes expired packed claims, at most 1,000 a call; returns how many. */
-    public Decision<Integer> decideForgetClaims(long nowMs) {
-        return claim.decideForget(nowMs);
+    public KeyExpiryDecider keyExpiry() {
+        return keyExpiry;
+    }
+
+    public StateRoom room() {
+        return room;
     }
 
     /** Whether the group has outstanding messages of FIFO message groups, counting what is decided and not yet applied. */

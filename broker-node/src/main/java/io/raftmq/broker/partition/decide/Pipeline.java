@@ -221,7 +221,13 @@ public final class Pipeline {
         return Math.max(featureLevel.getAsInt(), view.head.keepsLedgers() ? FeatureLevel.LEDGERS : 0);
     }
 
-    private ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
+    /** Whether new dedupe keys and succeeded claims are stored in generations. */
+    boolean keepsGenerations() {
+        return level() >= FeatureLevel.KEY_GENERATIONS;
+    }
+
+    /** Adds up to three records to one entry. */
+    ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
         ProposedEntry entry = entryFor(0, timeMs);
         if (!view.head.keepsLedgers() && keepsLedgers()) {
             addAll(List.of(new LedgerRecord.StartLedgers()), entry);

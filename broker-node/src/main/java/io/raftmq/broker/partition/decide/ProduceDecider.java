@@ -5,7 +5,6 @@ import io.raftmq.broker.partition.format.PartitionRecord.ForgetProducers;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.ProducerState.Stored;
-import io.raftmq.broker.partition.model.held.HeldTotals;
 import io.raftmq.broker.partition.model.timer.DeliveryTime;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.partition.state.PackedKeys;
@@ -34,20 +33,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceDecider {
     private static final int MAX_FORGOTTEN = 1_000;
-    private static final int HELD_RETRY_MS = 1_000;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
     private final HalfDecider halves;
     private final KeyedDecider keyed;
+    private final StateRoom room;
     private final BooleanSupplier mayPackKeys;
 
-    ProduceDecider(Pipeline pipeline, PartitionState applied, HalfDecider halves, BooleanSupplier mayPackKeys) {
+    ProduceDecider(
+            Pipeline pipeline,
+            PartitionState applied,
+            HalfDecider halves,
+            KeyExpiryDecider expiry,
+            StateRoom room,
+            BooleanSupplier mayPackKeys) {
         this.mayPackKeys = mayPackKeys;
         this.pipeline = pipeline;
         this.applied = applied;
         this.halves = halves;
-        keyed = new KeyedDecider(pipeline);
+        this.room = room;
+        keyed = new KeyedDecider(pipeline, expiry, room);
     }
 
     Decision<Produced> decide(CheckedBatch batch, SendTerms terms, long nowMs) {
@@ -142,8 +148,12 @@ final class ProduceDecider {
                 && mayPackKeys.getAsBoolean()) {
             pipeline.append(new PartitionRecord.PackKeys(), time);
         }
+        Decision.Refused<Produced> full = noRoomToHold(batch.header(), terms);
         if (batch.traits().hasDedupe()) {
-            return keyed.store(batch, terms, time);
+            return keyed.store(batch, terms, full, time);
+        }
+        if (full != null) {
+            return full;
         }
         boolean held = batch.header().kind().isHeld();
         long first = next(pipeline.view().head, held);
@@ -186,14 +196,16 @@ final class ProduceDecider {
                     ErrorCode.DELIVERY_TIME_TOO_FAR,
                     "message " + tooFar + " of the batch is due more than a year ahead");
         }
-        HeldTotals held = pipeline.view().head.held();
-        long most = pipeline.limits().held().maxHeld();
-        return held.timed() + held.half() <= most - batch.header().count()
-                ? null
-                : new Decision.Refused<>(
-                        ErrorCode.BUSY,
-                        "the partition has reached its limit of " + most + " pending delayed messages",
-                        HELD_RETRY_MS);
+        return null;
+    }
+
+    /** Asked only after the sequence check, so that the retry of a stored batch is never refused. */
+    private Decision.@Nullable Refused<Produced> noRoomToHold(BatchHeader header, SendTerms terms) {
+        TransactionTerms transaction = terms.transaction();
+        if (transaction != null) {
+            return halves.tooManyOpen(transaction.getProducerGroup(), header.count(), applied.appliedTransactions());
+        }
+        return header.kind() == BatchKind.TIMED ? room.refusesTimers() : null;
     }
 
     private boolean roomForOneMore(long time) {

@@ -31,6 +31,7 @@ public sealed interface PartitionRecord
                 PartitionRecord.ForgetProducers,
                 PartitionRecord.ForgetAllProducers,
                 ClaimRecord,
+                GenerationRecord,
                 DedupeRecord,
                 DeadLetterRecord,
                 ModeRecord,

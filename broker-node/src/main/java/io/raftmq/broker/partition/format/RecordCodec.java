@@ -107,6 +107,8 @@ public final class RecordCodec {
         }
         if (record instanceof ClaimRecord r) {
             return ClaimCodec.write(r, to);
+        } else if (record instanceof GenerationRecord r) {
+            return GenerationCodec.write(r, to);
         } else if (record instanceof DedupeRecord r) {
             return DedupeCodec.write(r, to);
         } else if (record instanceof DeadLetterRecord r) {
@@ -167,6 +169,8 @@ public final class RecordCodec {
             case RecordType.PUT_CLAIM -> ClaimCodec.readPut(from);
             case RecordType.PACK_CLAIM -> ClaimCodec.readPack(from);
             case RecordType.DROP_CLAIMS -> ClaimCodec.readDrop(from);
+            case RecordType.ROTATE_KEYS, RecordType.FREE_KEYS, RecordType.COMPLETE_CLAIM ->
+                GenerationCodec.read(type, from);
             case RecordType.SKIP_KEYED -> DedupeCodec.readSkip(from);
             case RecordType.DROP_KEYS -> DedupeCodec.readDrop(from);
             case RecordType.BURY -> DeadLetterCodec.readBury(from);

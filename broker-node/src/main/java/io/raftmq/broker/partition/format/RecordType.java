@@ -60,6 +60,9 @@ public final class RecordType {
     static final int SKIP_KEYED = 73;
     static final int DROP_KEYS = 74;
     static final int PACK_CLAIM = 75;
+    static final int ROTATE_KEYS = 44;
+    static final int FREE_KEYS = 45;
+    static final int COMPLETE_CLAIM = 46;
     static final int NAME_MEMBER = 80;
     static final int REDELIVER = 81;
     static final int SPILL = 90;
@@ -112,6 +115,7 @@ public final class RecordType {
             case PACK_KEYS -> FeatureLevel.PACKED_KEYS;
             case START_LEDGERS, MARK, DISMISS, TRIM_FOR_SPACE, ADVANCE_WITH_REASONS -> FeatureLevel.LEDGERS;
             case TO_LEASES, TO_OFFSETS, ENCLOSE, ADOPT -> FeatureLevel.TAKEOVER;
+            case ROTATE_KEYS, FREE_KEYS, COMPLETE_CLAIM -> FeatureLevel.KEY_GENERATIONS;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

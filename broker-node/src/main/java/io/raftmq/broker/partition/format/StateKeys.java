@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
  * 30 group(4) member(utf-8)          a broadcast group's member ({@link MemberState})
  * 31 group(4) minute(8)              a group's progress at that minute ({@link io.raftmq.broker.partition.state.Checkpoints})
  * 38 to 3D                           claims and dedupe keys ({@link KeyTableLayout})
+ * 35 to 37                           succeeded claims and dedupe keys from feature level 4 ({@link GenerationLayout})
  * 3E row(8)                          claims that batches hold, many in a row ({@link io.raftmq.broker.partition.state.PackedClaims})
  * 40 window(8) hash(8) offset(8)     a message that is found by that hash of a key or unique id ({@link io.raftmq.broker.partition.state.KeyIndex})
  * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@link StoryLayout})

@@ -16,7 +16,6 @@ import io.raftmq.broker.partition.model.transaction.TransactionLimits;
  * @param maxOutstandingMessages messages a group may have in those runs; waiting retries are spilled at half of either limit
  * @param held the bounds of held messages
  * @param transactions the bounds of transactions
- * @param keys the bounds of the tables of keys
  */
 public record PartitionLimits(
         int entryTargetBytes,
@@ -28,8 +27,7 @@ public record PartitionLimits(
         int maxOutstandingRuns,
         int maxOutstandingMessages,
         HeldLimits held,
-        TransactionLimits transactions,
-        KeyLimits keys) {
+        TransactionLimits transactions) {
     /** 1 MiB entries, 32 MiB or 4,096 of them in flight, 20,000 producers for 24 h, 1,000 groups, 10,000 runs or 100,000 messages. */
     public static final PartitionLimits DEFAULT = new PartitionLimits(
             1 << 20,
@@ -41,10 +39,9 @@ public record PartitionLimits(
             10_000,
             100_000,
             HeldLimits.DEFAULT,
-            TransactionLimits.DEFAULT,
-            KeyLimits.DEFAULT);
+            TransactionLimits.DEFAULT);
 
-    /** With the default bounds of held messages, of transactions and of the tables of keys. */
+    /** With the default bounds of held messages and of transactions. */
     public PartitionLimits(
             int entryTargetBytes,
             long maxUnappliedBytes,
@@ -64,26 +61,20 @@ public record PartitionLimits(
                 maxOutstandingRuns,
                 maxOutstandingMessages,
                 HeldLimits.DEFAULT,
-                TransactionLimits.DEFAULT,
-                KeyLimits.DEFAULT);
+                TransactionLimits.DEFAULT);
     }
 
     /** The same with other bounds of held messages. */
     public PartitionLimits with(HeldLimits other) {
-        return with(other, transactions, keys);
+        return with(other, transactions);
     }
 
     /** The same with other bounds of transactions. */
     public PartitionLimits with(TransactionLimits other) {
-        return with(held, other, keys);
+        return with(held, other);
     }
 
-    /** The same with other bounds of the tables of keys. */
-    public PartitionLimits withKeys(KeyLimits other) {
-        return with(held, transactions, other);
-    }
-
-    private PartitionLimits with(HeldLimits otherHeld, TransactionLimits otherTransactions, KeyLimits otherKeys) {
+    private PartitionLimits with(HeldLimits otherHeld, TransactionLimits otherTransactions) {
         return new PartitionLimits(
                 entryTargetBytes,
                 maxUnappliedBytes,
@@ -94,8 +85,7 @@ public record PartitionLimits(
                 maxOutstandingRuns,
                 maxOutstandingMessages,
                 otherHeld,
-                otherTransactions,
-                otherKeys);
+                otherTransactions);
     }
 
     public PartitionLimits {

@@ -14,11 +14,9 @@ import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
-import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The claims held in a partition, as applied or as a leader foresees them, and what their records do to them. */
+/** A partition's claims, as applied or in a leader's view. From feature level 4, those that succeed move to {@link KeyGenerations}. */
 public final class Claims {
     private final KeyTable<KeyClaim> table;
     /** Null in a leader's view, which stores nothing. */
@@ -40,7 +38,7 @@ public final class Claims {
         long size = source.varint();
         PackedClaims packed = new PackedClaims(KeyTableLayout.CLAIMS.in(from, ClaimCodec::value));
         if (size > 0) {
-            packed.load(from);
+            packed.load(from, size);
         }
         Claims claims = new Claims(new KeyTable.Applied<>(packed, size), packed, source.varint());
         source.end();
@@ -71,11 +69,6 @@ public final class Claims {
     /** The greatest token given. */
     public long lastToken() {
         return lastToken;
-    }
-
-    /** The packed claims that have expired at {@code nowMs}, in no particular order; none in a leader's view. */
-    public Collection<Due> expiredPacked(long nowMs) {
-        return packed == null ? List.of() : packed.dueHere(0, nowMs + 1);
     }
 
     void skipTokens(long count) {
@@ -118,7 +111,7 @@ public final class Claims {
     /** Writes the rows that many claims share, once at the end of an entry. */
     void flush(StateWriter out) {
         if (changed && packed != null) {
-            packed.flush(out);
+            packed.flush(out, table.size());
             KeyTableLayout.CLAIMS.count(
                     out, new ByteSink(16).varint(table.size()).varint(lastToken).toArray());
             changed = false;

@@ -23,12 +23,22 @@ public final class HeldTables implements HeldStore, DueIndex {
     private static final long NO_BODY = Long.MAX_VALUE;
 
     private final StateOverlay state;
+    private final TombstoneCover dueRows;
+    private final TombstoneCover bodyRows;
     private @Nullable DueWindow window;
     /** No body lies below this Raft index. Bodies go from below, and what was deleted would be gone over each time. */
     private long lowestBody;
 
     HeldTables(StateOverlay state) {
         this.state = state;
+        dueRows = new TombstoneCover(state, HeldKeys.due(0, 0), HeldKeys.dueEnd());
+        bodyRows = new TombstoneCover(state, HeldKeys.body(0, 0), HeldKeys.bodyEnd());
+    }
+
+    /** Replay calls it at the end of each entry. */
+    void flush() {
+        dueRows.flush();
+        bodyRows.flush();
     }
 
     /**
@@ -45,6 +55,10 @@ public final class HeldTables implements HeldStore, DueIndex {
 
     @Override
     public @Nullable HeldRun runOf(long heldId) {
+        byte[] first = state.get(HeldKeys.run(heldId)); // the usual case, and much cheaper than a search
+        if (first != null) {
+            return HeldValues.run(heldId, first);
+        }
         HeldRun[] found = new HeldRun[1];
         if (heldId > 0) {
             // No run that holds it begins before. What lies there is gone mostly, and would be gone over one by one.
@@ -64,7 +78,7 @@ public final class HeldTables implements HeldStore, DueIndex {
             state.put(HeldKeys.found(found.hash(), run.first() + found.slot()), NOTHING);
         }
         if (run.kind() == BatchKind.TIMED) {
-            state.put(HeldKeys.due(run.dueMs(), run.first()), HeldValues.due(run.count()));
+            dueRows.put(HeldKeys.due(run.dueMs(), run.first()), HeldValues.due(run.count()));
             if (window != null) {
                 window.added(timer(run));
             }
@@ -78,7 +92,7 @@ public final class HeldTables implements HeldStore, DueIndex {
             state.delete(HeldKeys.found(found.hash(), run.first() + found.slot()));
         }
         if (run.kind() == BatchKind.TIMED) {
-            state.delete(HeldKeys.due(run.dueMs(), run.first()));
+            dueRows.delete(HeldKeys.due(run.dueMs(), run.first()));
             if (window != null) {
                 window.removed(timer(run));
             }
@@ -138,12 +152,12 @@ public final class HeldTables implements HeldStore, DueIndex {
         boolean moves =
                 before != null && (before.raftIndex() != body.raftIndex() || before.position() != body.position());
         if (moves && before != null) {
-            state.delete(HeldKeys.body(before.raftIndex(), before.position()));
+            bodyRows.delete(HeldKeys.body(before.raftIndex(), before.position()));
             state.put(
                     HeldKeys.moved(body.id().raftIndex(), body.id().position()),
                     HeldValues.place(body.raftIndex(), body.position()));
         }
-        state.put(HeldKeys.body(body.raftIndex(), body.position()), HeldValues.body(body));
+        bodyRows.put(HeldKeys.body(body.raftIndex(), body.position()), HeldValues.body(body));
         lowestBody = Math.min(lowestBody, body.raftIndex());
     }
 
@@ -152,7 +166,7 @@ public final class HeldTables implements HeldStore, DueIndex {
         if (isView()) {
             return;
         }
-        state.delete(HeldKeys.body(body.raftIndex(), body.position()));
+        bodyRows.delete(HeldKeys.body(body.raftIndex(), body.position()));
         if (body.isMoved()) {
             state.delete(HeldKeys.moved(body.id().raftIndex(), body.id().position()));
         }

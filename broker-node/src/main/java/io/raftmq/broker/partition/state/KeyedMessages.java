@@ -10,7 +10,7 @@ import io.raftmq.broker.partition.model.keyed.KeyTable;
 import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.store.StateReader;
 
-/** What is stored under keys in a partition, as applied or as a leader foresees it. */
+/** The dedupe keys that were stored below feature level 4, as applied or in a leader's view. Later ones are in {@link KeyGenerations}. */
 public final class KeyedMessages {
     private final KeyTable<KeyedMessage> table;
 

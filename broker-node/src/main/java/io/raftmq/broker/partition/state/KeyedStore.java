@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.DedupeRecord.Slot;
 import io.raftmq.broker.partition.format.DedupeRecord.StoreKeyed;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.state.PartitionState.At;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
@@ -51,12 +52,12 @@ final class KeyedStore {
         BatchHeader batch = record.header();
         long id = state.hold(batch, record.traits(), record.index(), at, batch.totalBytes());
         KeyedMessage message = KeyedMessage.held(id, at.timeMs(), record.windowMs());
-        state.keyed.put(
+        put(
                 KeyedMessages.keyOf(record.traits().get(0)),
                 message,
                 record.slots().get(0).replacedMs(),
                 changes);
-        state.keyed.counted(changes);
+        counted(changes);
         state.produced(batch, id, true, batch.count(), at, changes);
     }
 
@@ -68,12 +69,26 @@ final class KeyedStore {
             Slot found = record.slots().get(slot);
             if (!found.repeated()) {
                 KeyedMessage message = KeyedMessage.queued(baseOffset + stored++, at.timeMs(), record.windowMs());
-                state.keyed.put(KeyedMessages.keyOf(record.traits().get(slot)), message, found.replacedMs(), changes);
+                put(KeyedMessages.keyOf(record.traits().get(slot)), message, found.replacedMs(), changes);
             }
         }
-        state.keyed.counted(changes);
+        counted(changes);
         queue(record, at, changes);
         state.produced(batch, baseOffset, false, batch.count() - stored, at, changes);
+    }
+
+    private void put(KeyHash key, KeyedMessage message, long replacedMs, Changes changes) {
+        if (state.generations.takesDedupeKeys()) {
+            state.generations.put(key, message);
+        } else {
+            state.keyed.put(key, message, replacedMs, changes);
+        }
+    }
+
+    private void counted(Changes changes) {
+        if (!state.generations.takesDedupeKeys()) {
+            state.keyed.counted(changes);
+        }
     }
 
     private void queue(StoreKeyed record, At at, Changes changes) {

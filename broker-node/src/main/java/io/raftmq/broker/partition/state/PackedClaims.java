@@ -50,15 +50,19 @@ final class PackedClaims implements StoredKeys<KeyClaim> {
     /** No claim here expires earlier. */
     private long earliestMs = Long.MAX_VALUE;
 
+    /** Whether any claim has rows of its own. Usually none has, and lookups need not read. */
+    private boolean anyUnpacked;
+
     PackedClaims(StoredKeys<KeyClaim> unpacked) {
         this.unpacked = unpacked;
     }
 
-    void load(StateReader from) {
+    void load(StateReader from, long allClaims) {
         from.scan(new byte[] {KIND}, new byte[] {KIND + 1}, (key, row) -> {
             ClaimCodec.packed(row).forEach(this::index);
             return true;
         });
+        anyUnpacked = allClaims > byKey.size();
     }
 
     /** Returns false, with nothing added, at the limit. */
@@ -93,7 +97,8 @@ final class PackedClaims implements StoredKeys<KeyClaim> {
     }
 
     /** Writes the rows that have changed since the last call. */
-    void flush(StateWriter out) {
+    void flush(StateWriter out, long allClaims) {
+        anyUnpacked = allClaims > byKey.size();
         for (long row : changedRows) {
             byte[] key =
                     ByteBuffer.allocate(1 + Long.BYTES).put(KIND).putLong(row).array();
@@ -110,24 +115,26 @@ final class PackedClaims implements StoredKeys<KeyClaim> {
     @Override
     public @Nullable KeyClaim find(KeyHash key) {
         PackClaim claim = byKey.get(key);
-        return claim != null ? claim.claim() : unpacked.find(key);
+        return claim != null ? claim.claim() : anyUnpacked ? unpacked.find(key) : null;
     }
 
     @Override
     public void due(long fromMs, long beforeMs, Predicate<Due> visitor) {
         Queue<Due> packed = dueHere(fromMs, beforeMs);
         boolean[] more = {true};
-        unpacked.due(fromMs, beforeMs, next -> {
-            more[0] = visitBefore(next, packed, visitor) && visitor.test(next);
-            return more[0];
-        });
+        if (anyUnpacked) {
+            unpacked.due(fromMs, beforeMs, next -> {
+                more[0] = visitBefore(next, packed, visitor) && visitor.test(next);
+                return more[0];
+            });
+        }
         if (more[0]) {
             visitBefore(null, packed, visitor);
         }
     }
 
     /** As {@link #due}, but only the packed claims; it reads no rows. */
-    Queue<Due> dueHere(long fromMs, long beforeMs) {
+    private Queue<Due> dueHere(long fromMs, long beforeMs) {
         Queue<Due> due = new PriorityQueue<>(EXPIRY_ORDER);
         if (earliestMs < beforeMs) {
             earliestMs = Long.MAX_VALUE;

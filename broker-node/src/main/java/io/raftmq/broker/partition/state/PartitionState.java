@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
 import io.raftmq.broker.partition.format.DedupeRecord;
 import io.raftmq.broker.partition.format.DedupeRecord.SkipKeyed;
+import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
@@ -71,6 +72,7 @@ public final class PartitionState {
     public final SpillRows spillRows;
     public final Claims claims;
     public final KeyedMessages keyed;
+    public final KeyGenerations generations;
     public final HeldMessages held;
     public final Transactions transactions;
     private @Nullable DueWindow timers;
@@ -97,6 +99,7 @@ public final class PartitionState {
         this.members = members;
         this.claims = claims;
         this.keyed = keyed;
+        generations = new KeyGenerations(overlay);
         this.head = head;
         this.producers = producers;
         this.groups = groups;
@@ -127,6 +130,7 @@ public final class PartitionState {
         DueWindow timers = new DueWindow(ahead.heldTables, limits.held().timersInMemory());
         ahead.heldTables.watch(timers);
         ahead.timers = timers;
+        ahead.generations.startFrom(applied.generations);
         return ahead;
     }
 
@@ -251,6 +255,8 @@ public final class PartitionState {
             deadLetters.apply(r, at, changes);
         } else if (record instanceof ClaimRecord r) {
             claims.apply(r, changes);
+        } else if (record instanceof GenerationRecord r) {
+            generations.apply(r, claims, at.timeMs(), changes);
         } else if (record instanceof DedupeRecord r) {
             new KeyedStore(this).apply(r, at, changes);
         } else if (record instanceof LedgerRecord.StartLedgers) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.state;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.DedupeRecord;
+import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
@@ -21,6 +22,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.GroupPicture;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.keyed.Due;
+import io.raftmq.broker.partition.model.keyed.Generations;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.state.PartitionState.At;
 import io.raftmq.client.wire.BatchHeader;
@@ -89,10 +91,10 @@ public final class ReplayAfterGap {
     }
 
     /** Notes the dedupe keys of an applied record, whose effects the stored state does not show yet. */
-    public static void noteKeys(PartitionRecord record, long timeMs, Map<KeyHash, Long> keys) {
+    public static void noteKeys(PartitionState state, PartitionRecord record, long timeMs, Map<KeyHash, Long> keys) {
         if (record instanceof DedupeRecord.DropKeys r) {
             r.keys().forEach(due -> keys.put(due.key(), 0L));
-        } else if (record instanceof DedupeRecord.StoreKeyed r) {
+        } else if (record instanceof DedupeRecord.StoreKeyed r && !state.generations.takesDedupeKeys()) {
             for (int i = 0; i < r.slots().size(); i++) {
                 if (!r.slots().get(i).repeated()) {
                     keys.put(
@@ -141,7 +143,7 @@ public final class ReplayAfterGap {
             noteLostGroups(at, changes);
         } else if (safe != null) {
             state.apply(safe, at, changes);
-            noteKeys(safe, at.timeMs(), keys);
+            noteKeys(state, safe, at.timeMs(), keys);
         }
     }
 
@@ -154,6 +156,8 @@ public final class ReplayAfterGap {
                     .toList();
 
             return new DedupeRecord.DropKeys(present);
+        } else if (record instanceof GenerationRecord.FreeKeys r) {
+            return r.table() != Generations.DEDUPE || state.generations.takesDedupeKeys() ? r : dropInstead(r);
         } else if (record instanceof HeldRecord.Own r) {
             return new HeldRecord.Own(r.user(), alignHeldIds(r.firstId()));
         } else if (record instanceof TransactionRecord.BeginTransactions r) {
@@ -221,6 +225,14 @@ public final class ReplayAfterGap {
             }
         }
         return new DedupeRecord.StoreKeyed(record.header(), record.traits(), record.index(), record.windowMs(), slots);
+    }
+
+    /** The table of generations was opened in or after the gap, so here the keys were stored as below feature level 4. */
+    private PartitionRecord dropInstead(GenerationRecord.FreeKeys record) {
+        return new DedupeRecord.DropKeys(record.keys().stream()
+                .map(key -> new Due(key, expiry(key)))
+                .filter(due -> due.forgetAtMs() != 0)
+                .toList());
     }
 
     private long expiry(KeyHash key) {

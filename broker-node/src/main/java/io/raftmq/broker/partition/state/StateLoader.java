@@ -58,6 +58,7 @@ public final class StateLoader {
                 members,
                 redeliveries);
         state.ledgers.load(from);
+        state.generations.load();
         return state;
     }
 

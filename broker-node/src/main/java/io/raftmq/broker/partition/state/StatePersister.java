@@ -59,6 +59,8 @@ public final class StatePersister implements Changes {
 
     /** The last write of an entry. */
     public void head(PartitionHead head) {
+        state.generations.flush();
+        state.heldTables.flush();
         buffered.flush();
         state.claims.flush(out);
         state.ledgers.flush(out);

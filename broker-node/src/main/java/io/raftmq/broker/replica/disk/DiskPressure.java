@@ -58,6 +58,7 @@ public final class DiskPressure implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final StatusExchange exchange;
     private final EarlyTrims trims;
+    private final StateBudget budget;
     private final FollowerPause pause;
     private final LeadersUnderPressure leaders;
     private final Forecast forecast = new Forecast();
@@ -89,6 +90,7 @@ public final class DiskPressure implements AutoCloseable {
         this.image = image;
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
+        budget = new StateBudget(disk, partitions, store.logSpace());
         pause = new FollowerPause(disk, disks, image, System::nanoTime);
         leaders = new LeadersUnderPressure(store, partitions, disks);
     }
@@ -133,6 +135,7 @@ public final class DiskPressure implements AutoCloseable {
             scannedIndex = now.index();
             lacksReplicas = absentReplicas(now) > 0;
         }
+        long stateLimit = budget.limit(now); // may wait, so the disk is measured after it
         StoreStats stats = store.stats();
         List<ReplicaSize> sizes =
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
@@ -154,6 +157,7 @@ public final class DiskPressure implements AutoCloseable {
                 .setBytesToFree(reading.toFree())
                 .setBytesToForce(reading.toForce())
                 .addAllTrims(trims.targets(now, reading))
+                .setStateLimitBytes(stateLimit)
                 .addAllPaused(pause.paused().stream()
                         .map(id -> ClusterDisks.name(id, disks.nodeId()))
                         .toList())

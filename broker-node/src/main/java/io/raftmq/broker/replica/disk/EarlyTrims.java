@@ -16,6 +16,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.raft.RaftStore;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +55,16 @@ final class EarlyTrims {
                     image,
                     (runtime, partition, audience) ->
                             survey.computeIfAbsent(runtime.id(), id -> runtime.trimmable(audience)));
-            CompletableFuture.allOf(survey.values().toArray(CompletableFuture<?>[]::new))
-                    .exceptionally(failure -> null)
-                    .completeOnTimeout(null, SURVEY_MS, TimeUnit.MILLISECONDS)
-                    .join();
+            await(survey.values());
         }
+    }
+
+    /** Waits briefly for the replicas' answers. */
+    static void await(Collection<CompletableFuture<Trimmable>> answers) {
+        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, SURVEY_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     List<TrimTarget> targets(MetadataImage image, DiskWatch.Reading disk) {

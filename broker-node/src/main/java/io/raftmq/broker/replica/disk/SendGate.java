@@ -1,6 +1,7 @@
 package io.raftmq.broker.replica.disk;
 
 import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.partition.decide.StateRoom;
 import io.raftmq.broker.replica.host.ByteBudget;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.client.wire.ErrorCode;
@@ -62,5 +63,20 @@ public final class SendGate {
                         ErrorCode.DISK_FULL,
                         "the disk is nearly full on too many of the partition's nodes; sends are refused until space is freed",
                         RETRY_MS);
+    }
+
+    /** The size from which a majority of the partition's nodes has no room for more of its dedupe keys, claims or timers. */
+    public long stateLimit(@Nullable RaftGroup group) {
+        if (group == null || (!disks.hasPeerReports() && disks.own().isAmple())) {
+            return StateRoom.UNLIMITED;
+        }
+        Set<PeerAddress> voters = group.membership().voters();
+        return voters.stream()
+                .mapToLong(voter -> disks.of(voter).status().getStateLimitBytes())
+                .filter(limit -> limit != StateBudget.NO_LIMIT)
+                .sorted()
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(StateRoom.UNLIMITED);
     }
 }

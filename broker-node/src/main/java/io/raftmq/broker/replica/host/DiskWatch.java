@@ -35,7 +35,7 @@ public final class DiskWatch {
     private static final long MAX_PREALLOCATION = 64 << 20;
 
     /** Keeps leaderships from moving back and forth at the trim threshold. */
-    private static final int TIGHT_PERCENT = 5;
+    public static final int TIGHT_PERCENT = 5;
 
     private final DiskSpace space;
     private final BrokerConfig.Storage settings;
@@ -169,6 +169,12 @@ public final class DiskWatch {
 
     public Reading reading() {
         return reading;
+    }
+
+    /** The size of the disk, or the log's own limit if that is less; 0 before the first measurement. */
+    public synchronized long capacityBytes() {
+        long total = latest == null ? 0 : latest.diskTotal();
+        return settings.maxBytes() < 0 ? total : Math.min(total, settings.maxBytes());
     }
 
     /** Percent in use. */

@@ -127,6 +127,7 @@ final class LeaderDuties {
             Topic topic = image.topic(runtime.id().topicUid()).orElse(null);
             RaftGroup group = runtime.group();
             if (topic != null && group != null) {
+                runtime.expireKeys(topic.config().dedupeWindowMs());
                 runtime.applyRetention(
                         retentions.of(topic),
                         Subscribers.of(image, runtime.id().topicUid()),

@@ -69,6 +69,7 @@ public final class LeaderContext {
     private final Consumer<Consumer<LeaderContext>> whileLeading;
     private final long leadsSinceNanos;
     private final PartitionCounters counted;
+    private boolean expiringKeys;
 
     LeaderContext(
             RaftGroup group,
@@ -165,7 +166,6 @@ public final class LeaderContext {
     void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
         trim(retention, subscribes, subscribers);
         leader().decideForgetProducers(nowMs());
-        leader().decideForgetClaims(nowMs());
         if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());
@@ -187,6 +187,24 @@ public final class LeaderContext {
                     }
                 }
             });
+        }
+    }
+
+    /** Deletes expired dedupe keys and claims, in steps between which other requests are served. */
+    void expireKeys(long dedupeWindowMs) {
+        if (expiringKeys) {
+            return;
+        }
+        Decision<Boolean> step = leader().keyExpiry().decide(dedupeWindowMs, nowMs());
+        Runnable next = () -> whileLeading.accept(context -> context.expireKeys(dedupeWindowMs));
+        if (step instanceof Decision.Await<Boolean> more && more.answer()) {
+            expiringKeys = true;
+            more.entry().whenSettled(outcome -> {
+                expiringKeys = false;
+                next.run();
+            });
+        } else if (step instanceof Decision.Done<Boolean> more && more.answer()) {
+            next.run();
         }
     }
 

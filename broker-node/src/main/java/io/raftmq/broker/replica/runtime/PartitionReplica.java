@@ -110,6 +110,7 @@ final class PartitionReplica {
                     loaded.join();
                     status.applied(from.state().appliedIndex());
                     status.waiting(machine.waiting());
+                    status.stored(machine.stateSizes());
                 }));
     }
 
@@ -166,6 +167,7 @@ final class PartitionReplica {
     private void applied(long index, RaftGroup by, boolean trimmed) {
         status.applied(index);
         status.waiting(machine.waiting());
+        status.stored(machine.stateSizes());
         machine.tellSettled();
         resumeIfAllCameBack();
         tryPolls();

@@ -5,6 +5,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.broker.partition.result.RetryCounts;
 import io.raftmq.client.wire.ErrorCode;
@@ -211,6 +212,14 @@ public final class PartitionRuntime implements GroupListener {
         });
         return ready.completeOnTimeout(null, REST_BEFORE_HANDOVER_MS, TimeUnit.MILLISECONDS)
                 .thenComposeAsync(done -> from.transferLeadership(to), loops.handovers());
+    }
+
+    /** Deletes expired dedupe keys and claims, if this replica leads. */
+    public void expireKeys(long dedupeWindowMs) {
+        StateSizes sizes = status.stateSizes();
+        if (status.leads() && sizes.dedupeKeys() + sizes.claims() > 0) {
+            whileLeading(context -> context.expireKeys(dedupeWindowMs));
+        }
     }
 
     /** Rolls back transactions that nobody decided in time, if this replica leads. */

@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.query.WaitingMessages;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,6 +9,7 @@ public final class PartitionStatus {
     private final AtomicLong reportVersion = new AtomicLong();
     private volatile long servingTerm;
     private volatile long appliedIndex;
+    private volatile StateSizes stateSizes = StateSizes.NONE;
     private volatile long pendingTimers;
     private volatile int openTransactions;
     private volatile long deadLetters;
@@ -32,6 +34,11 @@ public final class PartitionStatus {
     /** Raft index of the last entry applied here. */
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** As of that entry. */
+    public StateSizes stateSizes() {
+        return stateSizes;
     }
 
     /** Timed messages that wait for their time, as of that entry. */
@@ -65,6 +72,10 @@ public final class PartitionStatus {
 
     void applied(long index) {
         appliedIndex = index;
+    }
+
+    void stored(StateSizes sizes) {
+        stateSizes = sizes;
     }
 
     void waiting(WaitingMessages messages) {

@@ -5,6 +5,7 @@ import io.raftmq.broker.metrics.ClaimCounters;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.broker.partition.result.ClaimBatchAnswer;
+import io.raftmq.broker.replica.disk.SendGate;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.PartitionLookup;
@@ -18,10 +19,12 @@ import java.util.stream.Stream;
 /** CLAIM_BATCH: settles and takes many claims of one partition; answered once all of that is committed. */
 final class ClaimBatchHandler implements ApiHandler<ClaimBatchRequest> {
     private final PartitionLookup partitions;
+    private final SendGate gate;
     private final ClaimCounters counters;
 
-    ClaimBatchHandler(PartitionLookup partitions, ClaimCounters counters) {
+    ClaimBatchHandler(PartitionLookup partitions, SendGate gate, ClaimCounters counters) {
         this.partitions = partitions;
+        this.gate = gate;
         this.counters = counters;
     }
 
@@ -33,12 +36,14 @@ final class ClaimBatchHandler implements ApiHandler<ClaimBatchRequest> {
         PartitionRuntime partition =
                 partitions.findClaims(call, request.getTopicUid(), request.getPartition(), request.getGroup(), keys);
         if (partition != null) {
-            partition.submit(
-                    call,
-                    leader -> leader.settle(
-                            call,
-                            leader.leader().decideClaimBatch(request, leader.nowMs()),
-                            answer -> response(request, answer)));
+            long stateLimit = gate.stateLimit(partition.group());
+            partition.submit(call, leader -> {
+                leader.leader().room().limit(stateLimit);
+                leader.settle(
+                        call,
+                        leader.leader().decideClaimBatch(request, leader.nowMs()),
+                        answer -> response(request, answer));
+            });
         }
     }
 

@@ -5,6 +5,7 @@ import io.raftmq.broker.metrics.ClaimCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.result.ClaimAnswer;
+import io.raftmq.broker.replica.disk.SendGate;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -20,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** CLAIM: who may process a key now. While another does, the request waits for that to end, if it is patient. */
 final class ClaimHandler implements ApiHandler<ClaimRequest> {
     private final PartitionLookup partitions;
+    private final SendGate gate;
     private final LongSupplier monotonicNanos;
     private final ClaimCounters counters;
 
-    ClaimHandler(PartitionLookup partitions, LongSupplier monotonicNanos, ClaimCounters counters) {
+    ClaimHandler(PartitionLookup partitions, SendGate gate, LongSupplier monotonicNanos, ClaimCounters counters) {
         this.partitions = partitions;
+        this.gate = gate;
         this.monotonicNanos = monotonicNanos;
         this.counters = counters;
     }
@@ -36,7 +39,8 @@ final class ClaimHandler implements ApiHandler<ClaimRequest> {
         if (partition != null) {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             boolean waits = request.getMaxWaitMs() > 0 && !request.getLook();
-            new ClaimPoll(call, request, deadline, counters).submitTo(partition, waits);
+            new ClaimPoll(call, request, deadline, gate.stateLimit(partition.group()), counters)
+                    .submitTo(partition, waits);
         }
     }
 
@@ -63,16 +67,19 @@ final class ClaimHandler implements ApiHandler<ClaimRequest> {
     /** One claimant, until it is answered. Owned by the partition's loop. */
     private static final class ClaimPoll extends WaitingPoll {
         private final ClaimRequest request;
+        private final long stateLimit;
         private final ClaimCounters counters;
 
-        ClaimPoll(Call call, ClaimRequest request, long deadlineNanos, ClaimCounters counters) {
+        ClaimPoll(Call call, ClaimRequest request, long deadlineNanos, long stateLimit, ClaimCounters counters) {
             super(call, deadlineNanos);
             this.request = request;
+            this.stateLimit = stateLimit;
             this.counters = counters;
         }
 
         @Override
         public Attempt attempt(LeaderContext leader, boolean last) {
+            leader.leader().room().limit(stateLimit);
             Decision<ClaimAnswer> decision = leader.leader().decideClaim(request, leader.nowMs());
             ClaimAnswer answer = answerIn(decision);
             if (!last && answer != null && answer.verdict() == Verdict.IN_PROGRESS) {

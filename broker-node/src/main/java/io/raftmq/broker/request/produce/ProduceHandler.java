@@ -4,6 +4,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.StateRoom;
 import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.result.Produced;
@@ -80,11 +81,15 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
                 .map(TopicConfig::dedupeWindowMs)
                 .orElse(TopicConfig.DEFAULT_DEDUPE_WINDOW_MS);
         String owner = Callers.owner(call, partitions.image());
+        boolean addsState =
+                batch.header().kind() == BatchKind.TIMED || batch.traits().hasDedupe();
+        long stateLimit = addsState && !retry ? gate.stateLimit(partition.group()) : StateRoom.UNLIMITED;
         partition.submit(call, leader -> {
             // Charged only by a leader: otherwise the retry of a redirected send would find the quota used up.
             if (!flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
                 return;
             }
+            leader.leader().room().limit(stateLimit);
             Decision<Produced> decision = decide(leader, request, batch, window, owner);
             if (decision instanceof Decision.Done<Produced> done
                     && !done.answer().undecided().isEmpty()) {

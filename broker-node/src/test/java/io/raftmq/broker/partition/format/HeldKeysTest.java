@@ -15,6 +15,7 @@ import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionTerms;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -211,6 +212,10 @@ class HeldKeysTest {
         void run() {
             for (int step = 0; step < 400; step++) {
                 String where = "seed " + seed + " step " + step;
+                t.p.featureLevel = FeatureLevel.KEY_GENERATIONS - (step < 100 ? 1 : 0);
+                if (step % 7 == 0) {
+                    t.p.leader.keyExpiry().decide(WINDOW, t.p.now);
+                }
                 switch (random.nextInt(12)) {
                     case 0, 1, 2 -> send(where, t::sending, false);
                     case 3, 4 -> {
@@ -236,9 +241,10 @@ class HeldKeysTest {
                 }
             }
             t.p.commitAll();
-            assertThat(t.p.state.dump().keySet().stream().filter(key -> key.startsWith("3c")))
-                    .as("seed " + seed)
-                    .hasSize(Math.toIntExact(t.p.machine.dedupeKeys()));
+            t.p.now += WINDOW;
+            t.p.committed(t.p.leader.keyExpiry().decide(WINDOW, t.p.now));
+            assertThat(t.p.state.dump().keySet()).as("seed " + seed).noneMatch(key -> key.matches("3[67bc].*"));
+            assertThat(t.p.machine.dedupeKeys()).isZero();
         }
 
         /** Answers the held id it got, if it did. */

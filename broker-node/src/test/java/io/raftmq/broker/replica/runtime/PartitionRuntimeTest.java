@@ -355,8 +355,8 @@ class PartitionRuntimeTest {
         runtime.onLeaderStop();
         votersTimeMs += 3_600_000;
         runtime.onLeaderStart(2);
-        runtime.applyRetention(new Retention(-1, 0, 0), name -> true, Map::of);
         await(() -> {
+            runtime.expireKeys(1_000);
             group.commitAll();
             return !hasPackedClaims();
         });

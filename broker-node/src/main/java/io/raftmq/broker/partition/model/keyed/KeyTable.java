@@ -36,7 +36,7 @@ public interface KeyTable<V extends Forgettable> {
 
         @Override
         public @Nullable V find(KeyHash key) {
-            return stored.find(key);
+            return size == 0 ? null : stored.find(key);
         }
 
         @Override
@@ -114,6 +114,9 @@ public interface KeyTable<V extends Forgettable> {
          * caller removes all of them.
          */
         public List<Due> due(long nowMs, int most) {
+            if (size == 0) {
+                return List.of();
+            }
             List<Due> due = new ArrayList<>();
             applied.stored.due(removedBeforeMs, nowMs + 1, entry -> {
                 if (touched.on(entry.key()) == null) {

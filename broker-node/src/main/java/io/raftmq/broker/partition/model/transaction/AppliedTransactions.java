@@ -117,6 +117,16 @@ public final class AppliedTransactions implements Transactions {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** How many of a producer group are open. */
+    public int sizeOf(String group) {
+        return queues(group, owner -> true).mapToInt(TreeSet::size).sum();
+    }
+
+    /** Long.MAX_VALUE if none is open. */
+    public long firstOpenId() {
+        return byId.isEmpty() ? Long.MAX_VALUE : byId.firstKey();
+    }
+
     /** The producer groups that have a check due. */
     public List<String> groupsDue(long nowMs) {
         return byGroupAndOwner.keySet().stream()
