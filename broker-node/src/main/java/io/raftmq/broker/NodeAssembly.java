@@ -142,6 +142,7 @@ final class NodeAssembly {
         Dispatcher dispatcher = new Dispatcher(unready, addresses::contains, access);
         WireServer server = closing.add(
                 new WireServer(config.listenHost(), config.clientPort(), config.net(), tls, loops, dispatcher));
+        server.responses().limitTo(config.startupValues().number(Setting.NET_MAX_RESPONSE_MEMORY));
         List<ListenerInfo> listeners = new ArrayList<>();
         for (Listener listener : config.addresses().named()) {
             NamedListener handler = new NamedListener(config.nodeId(), listener, dispatcher, access);

@@ -78,9 +78,11 @@ final class GrpcProbe implements AutoCloseable {
     }
 
     GrpcProbe(String host, BrokerNode node, SslContext tls) {
-        String address = node.grpcAddress().orElseThrow();
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                new InetSocketAddress(host, Integer.parseInt(address.substring(address.indexOf(':') + 1))));
+        this(host, Integer.parseInt(node.grpcAddress().orElseThrow().replaceFirst(".*:", "")), tls);
+    }
+
+    GrpcProbe(String host, int port, SslContext tls) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new InetSocketAddress(host, port));
         channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
                 .directExecutor()
                 .build();

@@ -117,7 +117,7 @@ class LaggingSubscriptionTest {
         List<String> receive(LeaseConsumer consumer, String filter) throws Exception {
             events.clear();
             Demand demand = new Demand(Map.of("orders", filter), Demand.ALL, 1, 1, 60_000, 0, 120_000);
-            loop.submit(() -> consumer.receive(demand, () -> true, () -> {}))
+            loop.submit(() -> consumer.receive(demand, () -> true, null))
                     .get()
                     .result()
                     .get();

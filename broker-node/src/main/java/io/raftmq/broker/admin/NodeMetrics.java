@@ -2,6 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftmq.broker.api.ResponseMemory;
 import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import java.util.function.ToLongFunction;
@@ -102,6 +103,10 @@ public final class NodeMetrics implements AutoCloseable {
         }
         meters.gauge("net.connections", "Open connections", node.server()::openConnections);
         meters.gauge("net.request.bytes", "Bytes of requests in flight", node.server()::requestBytes);
+        ResponseMemory responses = node.server().responses();
+        meters.gauge("net.response.bytes", "Bytes reserved for responses with messages", responses::used);
+        meters.gauge("net.response.limit.bytes", "The limit of those bytes, net.max-response-memory", responses::limit);
+        meters.gauge("net.response.waiting", "Reads that are waiting for response memory", responses::waiting);
         meters.gauge(
                 "partitions",
                 "Partitions with a replica on this node",

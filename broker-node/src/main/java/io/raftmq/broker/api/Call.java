@@ -45,6 +45,19 @@ public interface Call {
     /** Runs {@code release} once the call is answered. Set at most once, by the code that reserved something for the call. */
     void whenAnswered(Runnable release);
 
+    /**
+     * Asked before stored batches are leased or read. If the caller has no memory for them, the call is failed and the result is
+     * false. A native client needs none, since its batches can go from the log's files to the socket.
+     */
+    default boolean reserve(long storedBytes) {
+        return true;
+    }
+
+    /** Whether the response may hold that many bytes in memory, instead of regions of the log's files. Asked at most once. */
+    default boolean mayCopy(long bytes) {
+        return true;
+    }
+
     default void answer(MessageLite header) {
         answer(header, Payload.EMPTY);
     }

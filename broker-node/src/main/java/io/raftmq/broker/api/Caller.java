@@ -21,6 +21,11 @@ public interface Caller {
     /** Whether a response can still reach the client. */
     boolean isOpen();
 
+    /** The same client, for a request that must be carried out even if it has disconnected. */
+    default Caller detached() {
+        return this;
+    }
+
     /** Whether earlier responses have been sent, apart from what fits into the socket buffer. */
     boolean takesAnswers();
 

@@ -66,6 +66,16 @@ public abstract class DelegatingCall implements Call {
     }
 
     @Override
+    public boolean reserve(long storedBytes) {
+        return call.reserve(storedBytes);
+    }
+
+    @Override
+    public boolean mayCopy(long bytes) {
+        return call.mayCopy(bytes);
+    }
+
+    @Override
     public void abandon() {
         call.abandon();
     }

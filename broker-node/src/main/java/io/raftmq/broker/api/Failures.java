@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the wire's failures. */
 public final class Failures {
     private static final int MAX_MESSAGE = 1_024;
+    private static final int RETRY_MEMORY_MS = 100;
 
     private Failures() {}
 
@@ -24,6 +25,17 @@ public final class Failures {
                 .setMessage(
                         Printable.line(message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) : message))
                 .setRetryAfterMs(retryAfterMs)
+                .build();
+    }
+
+    /** @param neededBytes the stored size of the messages that were not sent; 0 if the reader has waited for them in vain */
+    public static Failure noResponseMemory(long neededBytes) {
+        return of(
+                        ErrorCode.BUSY,
+                        "the node's response memory is full; retry later, or raise net.max-response-memory",
+                        RETRY_MEMORY_MS)
+                .toBuilder()
+                .setNeededBytes(neededBytes)
                 .build();
     }
 

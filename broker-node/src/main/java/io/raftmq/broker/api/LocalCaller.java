@@ -13,7 +13,7 @@ public final class LocalCaller implements Caller {
     private final EventExecutor loop;
     private final InetAddress address;
     private final BooleanSupplier open;
-    private final Session session = new Session();
+    private final Session session;
     private volatile String clientId = "";
 
     /**
@@ -25,9 +25,23 @@ public final class LocalCaller implements Caller {
         this.loop = loop;
         this.address = address;
         this.open = open;
+        this.session = new Session();
         if (principal != null) {
             session.ended(principal);
         }
+    }
+
+    private LocalCaller(LocalCaller other) {
+        this.loop = other.loop;
+        this.address = other.address;
+        this.open = () -> true;
+        this.session = other.session;
+        this.clientId = other.clientId;
+    }
+
+    @Override
+    public Caller detached() {
+        return new LocalCaller(this);
     }
 
     @Override

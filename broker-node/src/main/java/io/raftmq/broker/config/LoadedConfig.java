@@ -77,6 +77,7 @@ public record LoadedConfig(
         }
         int logFilesKept = values.integer(Setting.LOG_FILE_KEEP);
         values.flag(Setting.CONFIG_OVERRIDES);
+        values.number(Setting.NET_MAX_RESPONSE_MEMORY);
         values.exactlyOneOf(Setting.DISK_FULL_POLICY, LiveKeys.DISK_POLICIES);
         if (values.origin(Setting.LOG_LEVEL.key())
                 != ConfigOrigin.ORIGIN_ENVIRONMENT) { // the variable has always taken any text

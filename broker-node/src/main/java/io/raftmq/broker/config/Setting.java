@@ -459,6 +459,14 @@ public enum Setting {
                     + " an eighth of the heap, where requests are held until replicated, and at least 32 MiB."
                     + " Partly received requests have a separate budget of the same size; when it is used up,"
                     + " large requests also fail with BUSY."),
+    NET_MAX_RESPONSE_MEMORY(
+            "net.max-response-memory",
+            ValueKind.SIZE,
+            "0",
+            0,
+            1L << 40,
+            "Maximum bytes of messages that are being decompressed, encoded or sent to readers, on all protocols."
+                    + " At the limit readers get smaller batches or wait. 0: a quarter of the heap."),
 
     REQUEST_TIMEOUT(
             "request.timeout",

@@ -7,6 +7,8 @@ import io.netty.util.NetUtil;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ResponseMemory;
 import io.raftmq.client.wire.proto.ClientInfo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +30,7 @@ public final class Connection implements Caller {
     private final Channel channel;
     private final InetAddress address;
     private final RequestMemory memory;
+    private final ResponseMemory responses;
     private final int maxInFlight;
     private final long maxInFlightBytes;
     private final Session session = new Session();
@@ -38,10 +41,17 @@ public final class Connection implements Caller {
     private volatile String clientId = "";
     private volatile String software = "";
 
-    Connection(Channel channel, InetAddress address, RequestMemory memory, int maxInFlight, long maxInFlightBytes) {
+    Connection(
+            Channel channel,
+            InetAddress address,
+            RequestMemory memory,
+            ResponseMemory responses,
+            int maxInFlight,
+            long maxInFlightBytes) {
         this.channel = channel;
         this.address = address;
         this.memory = memory;
+        this.responses = responses;
         this.maxInFlight = maxInFlight;
         this.maxInFlightBytes = maxInFlightBytes;
     }
@@ -130,10 +140,20 @@ public final class Connection implements Caller {
         return memory.take(bytes);
     }
 
-    /** Writes the answer of a request of so many bytes; it counts until it has left. {@code lost} runs if it cannot. */
-    public void write(Object answer, int requestBytes, Runnable lost) {
+    ResponseMemory responses() {
+        return responses;
+    }
+
+    /** See {@link WireServer#recipient}. */
+    public Recipient newRecipient(int copies) {
+        return StalledReaderCloser.watch(channel, new Recipient(responses, copies));
+    }
+
+    /** Writes the answer of a request of so many bytes; it counts until it has left. {@code ended} runs then, and {@code lost} too if it could not. */
+    public void write(Object answer, int requestBytes, Runnable ended, Runnable lost) {
         channel.writeAndFlush(answer).addListener((ChannelFutureListener) done -> {
             forget(requestBytes);
+            ended.run();
             if (!done.isSuccess()) {
                 channel.close();
                 lost.run();

@@ -21,6 +21,9 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
 
     private static final int PIECE = 64 << 10;
 
+    /** Without spare response memory, one piece of this size is on its way at a time. */
+    private static final int SMALL_PIECE = 16 << 10;
+
     @SuppressWarnings("NullAway.Init") // made as soon as the channel is known
     private PendingWriteQueue waiting;
 
@@ -62,9 +65,7 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
             while (waiting.current() != null) {
                 if (!goesInPieces(waiting.current())) {
                     waiting.removeAndWrite();
-                } else if (onTheWay < MOST_ON_THE_WAY) {
-                    sendPiece(ctx, waiting.current());
-                } else {
+                } else if (onTheWay >= MOST_ON_THE_WAY || !sendNext(ctx)) {
                     return;
                 }
             }
@@ -75,10 +76,31 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    private void sendPiece(ChannelHandlerContext ctx, Object first) throws IOException {
+    /** Returns false if it has to wait for the pieces that are on their way. */
+    private boolean sendNext(ChannelHandlerContext ctx) throws IOException {
+        Connection connection = ctx.channel().attr(WireServer.CONNECTION).get();
+        boolean spare = connection == null || connection.responses().takeSpare(PIECE);
+        if (!spare && onTheWay > 0) {
+            return false;
+        }
+        ChannelPromise written = ctx.newPromise();
+        if (spare && connection != null) {
+            written.addListener(done -> connection.responses().releaseSpare(PIECE));
+        }
+        try {
+            sendPiece(ctx, waiting.current(), spare ? PIECE : SMALL_PIECE, written);
+        } catch (IOException | RuntimeException | Error e) {
+            written.tryFailure(e);
+            throw e;
+        }
+        return true;
+    }
+
+    private void sendPiece(ChannelHandlerContext ctx, Object first, int maxBytes, ChannelPromise written)
+            throws IOException {
         long left =
                 first instanceof SliceRegion region ? region.count() - sentOfFirst : ((ByteBuf) first).readableBytes();
-        int length = (int) Math.min(PIECE, left);
+        int length = (int) Math.min(maxBytes, left);
         ByteBuf piece = ctx.alloc().heapBuffer(length);
         try {
             if (first instanceof SliceRegion region) {
@@ -92,7 +114,6 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
         }
         sentOfFirst += length;
         onTheWay += length;
-        ChannelPromise written = ctx.newPromise();
         if (length == left) {
             sentOfFirst = 0;
             tell(written, waiting.remove());

@@ -13,6 +13,7 @@ import io.raftmq.client.wire.InboundFrame;
 import io.raftmq.client.wire.OutboundFrame;
 import io.raftmq.client.wire.proto.Failure;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A request that arrived as a frame of the native protocol. */
@@ -25,6 +26,7 @@ final class WireCall implements Call {
     private final ApiCounters counters;
     private final long arrivedNanos = System.nanoTime();
     private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicLong copied = new AtomicLong();
     private volatile @Nullable Runnable whenAnswered;
     private @Nullable Object header;
     private @Nullable Parser<?> headerParser;
@@ -85,6 +87,22 @@ final class WireCall implements Call {
     }
 
     @Override
+    public boolean mayCopy(long bytes) {
+        if (!connection.responses().takeSpare(bytes)) {
+            return false;
+        }
+        copied.addAndGet(bytes);
+        if (answered.get()) {
+            releaseCopied();
+        }
+        return true;
+    }
+
+    private void releaseCopied() {
+        connection.responses().releaseSpare(copied.getAndSet(0));
+    }
+
+    @Override
     public void answer(MessageLite header, Payload payload, Runnable lost) {
         if (!answered.compareAndSet(false, true)) {
             payload.release();
@@ -97,9 +115,10 @@ final class WireCall implements Call {
         letGo();
         if (silent) {
             payload.release();
+            releaseCopied();
             connection.forget(size);
         } else {
-            connection.write(new Answer(apiId(), correlation, header, payload), size, lost);
+            connection.write(new Answer(apiId(), correlation, header, payload), size, this::releaseCopied, lost);
         }
     }
 
@@ -108,20 +127,23 @@ final class WireCall implements Call {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
-        count(ErrorCode.of(failure.getCode()));
+        releaseCopied();
+        // Asking another node for more credit is part of reading a large message, and no error.
+        count(failure.getNeededBytes() > 0 ? null : ErrorCode.of(failure.getCode()));
         int correlation = frame.correlationId();
         boolean silent = frame.isOneWay();
         letGo();
         if (silent) {
             connection.forget(size);
         } else {
-            connection.write(OutboundFrame.failure(apiId(), correlation, failure), size, NOTHING);
+            connection.write(OutboundFrame.failure(apiId(), correlation, failure), size, NOTHING, NOTHING);
         }
     }
 
     @Override
     public void abandon() {
         if (answered.compareAndSet(false, true)) {
+            releaseCopied();
             letGo();
             connection.forget(size);
         }

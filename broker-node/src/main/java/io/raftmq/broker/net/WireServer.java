@@ -14,6 +14,8 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ResponseMemory;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.Setting;
@@ -36,7 +38,7 @@ import java.util.function.Consumer;
 
 /** The client port: listens, bounds connections and frames, and hands requests on. Thread-safe. */
 public final class WireServer implements AutoCloseable {
-    private static final AttributeKey<Connection> CONNECTION = AttributeKey.valueOf("raftmq.connection");
+    static final AttributeKey<Connection> CONNECTION = AttributeKey.valueOf("raftmq.connection");
     private static final int BACKLOG = 1_024;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
@@ -45,6 +47,7 @@ public final class WireServer implements AutoCloseable {
     private final Map<String, PortTls> namedTls = new ConcurrentHashMap<>();
     private final ConnectionLimits limits;
     private final RequestMemory memory;
+    private final ResponseMemory responses = new ResponseMemory();
     private final ArrivalRoom arrivals;
     private final NetCounters counters = new NetCounters();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -163,6 +166,16 @@ public final class WireServer implements AutoCloseable {
         return memory;
     }
 
+    /** The budget that the responses of all protocols share. */
+    public ResponseMemory responses() {
+        return responses;
+    }
+
+    /** Opens a connection's account with that budget. The connection is closed if its unread responses keep others waiting. */
+    public Recipient recipient(Channel channel, int copies) {
+        return StalledReaderCloser.watch(channel, new Recipient(responses, copies));
+    }
+
     public NetCounters counters() {
         return counters;
     }
@@ -259,8 +272,8 @@ public final class WireServer implements AutoCloseable {
             SocketChannel channel, InetAddress address, ChannelGroup group, RequestHandler logins, Protocol protocol) {
         channel.closeFuture().addListener(closed -> limits.leave(address));
         group.add(channel);
-        Connection connection =
-                new Connection(channel, address, memory, settings.maxInFlight(), settings.maxInFlightBytes());
+        Connection connection = new Connection(
+                channel, address, memory, responses, settings.maxInFlight(), settings.maxInFlightBytes());
         channel.attr(CONNECTION).set(connection);
         logins.opened(connection);
         Arrival arrival = new Arrival(connection, logins, arrivals);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.ResponseMemory;
 import io.raftmq.client.wire.BadFrameException;
 import io.raftmq.client.wire.ErrorCode;
 import java.net.InetAddress;
@@ -32,7 +33,13 @@ class ArrivalTest {
     private final class Client {
         final EmbeddedChannel channel = new EmbeddedChannel();
         final Arrival arrival = new Arrival(
-                new Connection(channel, InetAddress.getLoopbackAddress(), new RequestMemory(BOUND), 16, BOUND),
+                new Connection(
+                        channel,
+                        InetAddress.getLoopbackAddress(),
+                        new RequestMemory(BOUND),
+                        new ResponseMemory(),
+                        16,
+                        BOUND),
                 handler,
                 room);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.ResponseMemory;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,13 @@ class ConnectionHandlerTest {
     private EmbeddedChannel connect() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        Connection connection =
-                new Connection(channel, InetAddress.getLoopbackAddress(), new RequestMemory(1 << 20), 16, 1 << 20);
+        Connection connection = new Connection(
+                channel,
+                InetAddress.getLoopbackAddress(),
+                new RequestMemory(1 << 20),
+                new ResponseMemory(),
+                16,
+                1 << 20);
         channel.pipeline().addLast(new ConnectionHandler(handler, connection, new NetCounters()));
         return channel;
     }

@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -263,12 +264,18 @@ public final class PartitionLeader {
      * position and is waited for. STALE_SUBSCRIPTION, INVALID_ARGUMENT, BUSY (table at its bound, or too many groups).
      */
     public Decision<Received> decideReceive(ReceiveRequest request, long nowMs) {
-        return receive.decide(request, null, nowMs);
+        return receive.decide(request, null, bytes -> true, nowMs);
     }
 
     /** As {@link #decideReceive(ReceiveRequest, long)}, for a group with a filter: only what is known to pass is leased. */
     public Decision<Received> decideReceive(ReceiveRequest request, Sifting sifting, long nowMs) {
-        return receive.decide(request, sifting, nowMs);
+        return receive.decide(request, sifting, bytes -> true, nowMs);
+    }
+
+    /** @param memory is given the stored size of the batches that are about to be leased; if it refuses, nothing is leased */
+    public Decision<Received> decideReceive(
+            ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
+        return receive.decide(request, sifting, memory, nowMs);
     }
 
     /**

@@ -21,6 +21,7 @@ import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,7 @@ final class ReceiveDecider {
     }
 
     /** @param sifting what is known of the group's filter; null if it has none */
-    Decision<Received> decide(ReceiveRequest request, @Nullable Sifting sifting, long nowMs) {
+    Decision<Received> decide(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
         Decision.Refused<Received> refused = refusal(request);
         if (refused != null) {
             return refused;
@@ -118,7 +119,7 @@ final class ReceiveDecider {
         if (request.getSubscriptionVersion() > group.subscriptionVersion()) {
             waitFor = pipeline.append(new RaiseSubscription(group.number(), request.getSubscriptionVersion()), time);
         }
-        return lease(request, sifting, group, from, waitFor, time);
+        return lease(request, sifting, memory, group, from, waitFor, time);
     }
 
     /** A cursor in the letters of a group whose deletion is not applied yet would skip those of the next group with its name. */
@@ -150,6 +151,7 @@ final class ReceiveDecider {
     private Decision<Received> lease(
             ReceiveRequest request,
             @Nullable Sifting sifting,
+            LongPredicate memory,
             ConsumerGroup group,
             GroupQueue from,
             @Nullable ProposedEntry waitFor,
@@ -197,6 +199,9 @@ final class ReceiveDecider {
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
         if (request.getWatch() && (budget.isSpent() || givesUpMessages(request, ways))) {
             // The plans are dropped; the receive that follows makes its own.
+            return answer(Received.ON_OFFER, waitFor);
+        }
+        if (budget.bytesLeft() < maxBytes && !memory.test(maxBytes - budget.bytesLeft())) {
             return answer(Received.ON_OFFER, waitFor);
         }
         String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);

@@ -69,15 +69,21 @@ public final class BatchReader implements AutoCloseable {
             call.answer(header.apply(Payload.EMPTY));
             return;
         }
+        long bytes = 0;
+        for (Parcel parcel : parcels) {
+            bytes += parcel.batch().length();
+        }
+        boolean mayCopy = !call.caller().isBehind() && call.mayCopy(bytes);
         // What a consumer does not take away would be in memory once more for each of its requests; the log's is on
         // disk.
-        List<ReferenceCounted> recent = call.caller().takesAnswers() ? EntryParts.recent(parcels, group) : null;
+        List<ReferenceCounted> recent =
+                mayCopy && call.caller().takesAnswers() ? EntryParts.recent(parcels, group) : null;
         if (recent != null) {
             answer(call, header, recent, unsent);
             return;
         }
         try {
-            threads.execute(() -> read(call, header, parcels, group, unsent));
+            threads.execute(() -> read(call, header, parcels, group, mayCopy, unsent));
         } catch (RejectedExecutionException e) {
             unsent.run();
             call.fail(Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS));
@@ -117,11 +123,17 @@ public final class BatchReader implements AutoCloseable {
     }
 
     private void read(
-            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, Runnable unsent) {
+            Call call,
+            Function<Payload, MessageLite> header,
+            List<Parcel> parcels,
+            RaftGroup group,
+            boolean mayCopy,
+            Runnable unsent) {
         List<ReferenceCounted> parts = new ArrayList<>();
         boolean handedOn = false;
         try {
-            EntryParts.addStored(parcels, group, parts, () -> !call.caller().isBehind());
+            EntryParts.addStored(
+                    parcels, group, parts, () -> mayCopy && !call.caller().isBehind());
             handedOn = true;
             answer(call, header, parts, unsent);
         } catch (EntryLostException e) {

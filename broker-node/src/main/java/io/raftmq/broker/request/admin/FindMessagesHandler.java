@@ -125,7 +125,9 @@ final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
         for (int i = 0; i < refs.size(); i++) {
             header.addBatches(refs.get(i).toBuilder().setBaseOffset(shown.get(i)));
         }
-        leader.answerWithBatches(call, header.setNextOffset(next).build(), entries);
+        if (BatchRefs.reserve(call, entries)) {
+            leader.answerWithBatches(call, header.setNextOffset(next).build(), entries);
+        }
     }
 
     private static boolean isWithin(long timeMs, FindMessagesRequest request) {
@@ -141,6 +143,8 @@ final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
             BitSet slots = meant.getOrDefault(ref.getBaseOffset(), new BitSet());
             header.addBatches(ref.toBuilder().addAllPassing(SlotRuns.of(slots, ref.getCount())));
         }
-        leader.answerWithBatches(call, header.build(), entries);
+        if (BatchRefs.reserve(call, entries)) {
+            leader.answerWithBatches(call, header.build(), entries);
+        }
     }
 }

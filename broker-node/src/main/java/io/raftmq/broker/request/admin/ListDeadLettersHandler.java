@@ -72,6 +72,8 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
                 .setHeld(queues.held(request.getGroup()))
                 .setMore(shown < letters.size() || letters.size() == request.getMaxLetters());
         letters.subList(0, shown).forEach(letter -> answer.addLetters(DeadLetterInfos.of(letter)));
-        leader.answerWithBatches(call, answer.build(), messages);
+        if (BatchRefs.reserve(call, messages)) {
+            leader.answerWithBatches(call, answer.build(), messages);
+        }
     }
 }

@@ -103,7 +103,9 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
                             .setBaseOffset(Math.max(0, offset))
                             .setFirstSlot(entry.firstSlot() + before)
                             .setCount(1));
-            leader.answerWithBatches(call, answer.build(), List.of(entry));
+            if (call.reserve(entry.length())) {
+                leader.answerWithBatches(call, answer.build(), List.of(entry));
+            }
         }
 
         /** The message at an offset, and where each group stands with it; null if nothing has it. */

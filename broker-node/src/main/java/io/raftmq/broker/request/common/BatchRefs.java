@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.common;
 
+import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.result.Portion;
@@ -7,8 +8,10 @@ import io.raftmq.client.wire.proto.BatchRef;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Names batches on the wire; one that is named more than once is sent once. */
@@ -20,6 +23,17 @@ public final class BatchRefs {
     }
 
     private BatchRefs() {}
+
+    /** {@link Call#reserve} for these batches. */
+    public static boolean reserve(Call call, List<QueueEntry> batches) {
+        boolean shared = QueueEntry.mayShareBatches(batches);
+        Set<Place> seen = new HashSet<>();
+        long bytes = 0;
+        for (QueueEntry batch : batches) {
+            bytes += !shared || seen.add(Place.of(batch)) ? batch.length() : 0;
+        }
+        return bytes == 0 || call.reserve(bytes);
+    }
 
     public static List<BatchRef> of(List<QueueEntry> batches) {
         boolean shared = QueueEntry.mayShareBatches(batches);

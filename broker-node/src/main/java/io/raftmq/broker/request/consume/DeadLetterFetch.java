@@ -67,6 +67,9 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
             messages.add(DeadLetterQueues.entryOf(letter));
             answer.addDeadLetters(DeadLetterInfos.of(letter)).setNextOffset(letter.number() + 1);
         }
+        if (!BatchRefs.reserve(call, messages)) {
+            return Attempt.ANSWERED;
+        }
         flow.received(call, request.getTopicUid(), null, messages.size(), messages);
         leader.answerWithBatches(
                 call, answer.addAllBatches(BatchRefs.of(messages)).build(), messages);

@@ -182,6 +182,9 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             batches = withoutLost(leader, range.clip(batches), header);
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
+            if (!BatchRefs.reserve(call, cut.batches())) {
+                return Attempt.ANSWERED;
+            }
             noteRead(leader, header.getNextOffset(), cut.batches());
             flow.received(call, request.getTopicUid(), group, cut.messages(), cut.bytes());
             leader.counted().delivered(group, cut.messages(), cut.bytes());

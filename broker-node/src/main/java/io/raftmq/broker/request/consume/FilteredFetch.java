@@ -196,6 +196,9 @@ final class FilteredFetch implements Poll {
         String group = Fences.group(request);
         FetchCut cut = FetchCut.of(found, passing::get, flow.allowance(call, request.getTopicUid(), group));
         List<QueueEntry> sent = cut.batches();
+        if (!BatchRefs.reserve(call, sent)) {
+            return;
+        }
         List<BatchRef> refs = BatchRefs.of(sent);
         FetchResponse.Builder header = FetchResponse.newBuilder()
                 .setLogStartOffset(leader.machine().logStartOffset())

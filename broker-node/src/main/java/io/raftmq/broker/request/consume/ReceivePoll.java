@@ -59,6 +59,8 @@ final class ReceivePoll implements Poll {
     /** It waits for a quota, which may be its client's alone. */
     private boolean throttled;
 
+    private boolean lacksMemory;
+
     private long retryAtMs = Long.MAX_VALUE;
 
     ReceivePoll(
@@ -137,6 +139,9 @@ final class ReceivePoll implements Poll {
         }
         Sifting sifting = known != null ? known.sifting(last) : sifts() ? Sifting.nothingKnown() : null;
         Decision<Received> decision = decide(leader, within(allowed), sifting);
+        if (lacksMemory) {
+            return Attempt.ANSWERED;
+        }
         if (known != null && sifting != null) {
             known.read(sifting, leader, partition);
         }
@@ -172,6 +177,11 @@ final class ReceivePoll implements Poll {
         return Attempt.ANSWERED;
     }
 
+    private boolean reserve(long storedBytes) {
+        lacksMemory = !call.reserve(storedBytes);
+        return !lacksMemory;
+    }
+
     private Selection selection() {
         return request.getKeepUnmatched() ? resolved.selection().keepingAll() : resolved.selection();
     }
@@ -193,10 +203,10 @@ final class ReceivePoll implements Poll {
 
     private Decision<Received> decide(LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting) {
         if (sifting == null) {
-            return leader.leader().decideReceive(allowed, leader.nowMs());
+            return leader.leader().decideReceive(allowed, null, this::reserve, leader.nowMs());
         }
 
-        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, leader.nowMs());
+        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, this::reserve, leader.nowMs());
         Screen screen = sifting.screen(); // begins where the cursor was
         long to = Math.min(screen.end(), leader.leader().siftFrom(request.getGroup()));
         leader.filtered().add(request.getGroup(), screen.first(), to, from -> sifting.countWanted(from, to));

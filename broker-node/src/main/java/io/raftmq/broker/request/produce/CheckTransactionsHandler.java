@@ -52,6 +52,9 @@ final class CheckTransactionsHandler implements ApiHandler<CheckTransactionsRequ
         /** No consumer group has such a name. */
         private static final String FATE = "transactions of ";
 
+        /** Reserved before checks are taken, since each counts. The caller waits for the rest once their size is known. */
+        private static final int USUAL_BYTES = 1 << 20;
+
         private final CheckTransactionsRequest request;
         private final HeldAccess access;
         private final TransactionCounters counters;
@@ -77,6 +80,11 @@ final class CheckTransactionsHandler implements ApiHandler<CheckTransactionsRequ
         public Attempt attempt(LeaderContext leader, boolean last) {
             if (!call().isOpen()) {
                 call().abandon(); // nobody is there to be asked
+                return Attempt.ANSWERED;
+            }
+            boolean due =
+                    leader.leader().nextCheckAt(request.getProducerGroup(), access, leader.nowMs()) <= leader.nowMs();
+            if (due && !call().reserve(USUAL_BYTES)) {
                 return Attempt.ANSWERED;
             }
             Decision<List<HalfMessage>> decision = leader.leader().decideCheck(request, access, leader.nowMs());

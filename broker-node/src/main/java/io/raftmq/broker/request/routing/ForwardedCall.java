@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Payload;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.MalformedException;
@@ -80,6 +81,20 @@ final class ForwardedCall implements Call, Caller {
     @Override
     public void fail(Failure failure) {
         outer.fail(failure);
+    }
+
+    @Override
+    public boolean reserve(long storedBytes) {
+        boolean fits = request.getCreditBytes() == 0 || storedBytes <= request.getCreditBytes();
+        if (!fits) {
+            fail(Failures.noResponseMemory(storedBytes));
+        }
+        return fits;
+    }
+
+    @Override
+    public boolean mayCopy(long bytes) {
+        return outer.mayCopy(bytes);
     }
 
     @Override

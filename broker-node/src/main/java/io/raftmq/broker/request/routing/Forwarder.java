@@ -11,19 +11,19 @@ import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.meta.model.Endpoint;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Sends a front end's request to another node, which serves it on behalf of the same user and client id. Thread-safe. */
 final class Forwarder {
-    /** Long polls have links of their own, so that they cannot use up the places of short requests. */
-    private static final int POLL_LINKS = 8;
-
+    /** Long polls and large reads have other links, so that they do not hold up short requests. */
     private static final int SHORT_LINK = 1;
 
     private final PeerLinks links;
     private final Access access;
-    private final AtomicInteger nextPoll = new AtomicInteger();
+    private final Map<Endpoint, PollLinks> polls = new ConcurrentHashMap<>();
 
     Forwarder(PeerLinks links, Access access) {
         this.links = links;
@@ -31,7 +31,7 @@ final class Forwarder {
     }
 
     <T extends Message> CompletableFuture<Response<T>> forward(
-            Endpoint to, Caller caller, Request<T> request, Target target) {
+            Endpoint to, Caller caller, Request<T> request, Target target, long creditBytes) {
         Principal user = caller.session().principal();
         // Only the name is forwarded, so the credentials are checked here.
         if (user == null ? access.modeOf(caller.session()) == Access.Mode.REQUIRE : user.in(access.image()) == null) {
@@ -43,19 +43,24 @@ final class Forwarder {
                 .setHeader(request.header().toByteString())
                 .setClientId(caller.clientId())
                 .setAddress(caller.origin())
+                .setCreditBytes(creditBytes)
                 .setUser(user == null ? "" : user.name())
                 .setAnonymousAllowed(user == null && access.modeOf(caller.session()) != access.mode())
                 .build();
-        int link = target.waitMs() == 0
-                ? SHORT_LINK
-                : SHORT_LINK + 1 + Math.floorMod(nextPoll.getAndIncrement(), POLL_LINKS);
-        return links.forward(
-                to.host(),
-                to.port(),
-                link,
-                request.api(),
-                header,
-                request.payload(),
-                request.timeout().plusMillis(target.waitMs()));
+        Duration timeout = request.timeout().plusMillis(target.waitMs());
+        if (target.waitMs() == 0 && creditBytes <= BudgetedRead.MAX_CREDIT) {
+            return links.forward(to.host(), to.port(), SHORT_LINK, request.api(), header, request.payload(), timeout);
+        }
+        PollLinks open = polls.computeIfAbsent(to, node -> new PollLinks());
+        int link = open.take();
+        if (link < 0) {
+            return CompletableFuture.failedFuture(new CallFailedException(
+                    ErrorCode.BUSY,
+                    PollLinks.MAX_POLLS + " long polls are forwarded to " + to + "; spread consumers over more nodes"));
+        }
+        CompletableFuture<Response<T>> poll = links.forward(
+                to.host(), to.port(), SHORT_LINK + 1 + link, request.api(), header, request.payload(), timeout);
+        var unused = poll.whenComplete((response, thrown) -> open.release(link));
+        return poll;
     }
 }

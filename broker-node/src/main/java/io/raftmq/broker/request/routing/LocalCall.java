@@ -35,11 +35,13 @@ final class LocalCall<T extends Message> implements Call {
     private final Caller caller;
     private final Request<T> request;
     private final ByteBuf payload;
+    private final ResponseRoom room;
     private final CompletableFuture<Response<T>> result = new CompletableFuture<>();
     private final AtomicBoolean answered = new AtomicBoolean();
     private volatile @Nullable Runnable whenAnswered;
 
-    LocalCall(Caller caller, Request<T> request) {
+    LocalCall(Caller caller, Request<T> request, ResponseRoom room) {
+        this.room = room;
         this.caller = caller;
         this.request = request;
         this.payload = Unpooled.wrappedBuffer(request.payload().duplicate());
@@ -146,6 +148,15 @@ final class LocalCall<T extends Message> implements Call {
         if (finish()) {
             result.completeExceptionally(new CallFailedException(failure));
         }
+    }
+
+    @Override
+    public boolean reserve(long storedBytes) {
+        boolean fits = room.reserve(storedBytes);
+        if (!fits) {
+            fail(Failures.noResponseMemory(storedBytes));
+        }
+        return fits;
     }
 
     @Override

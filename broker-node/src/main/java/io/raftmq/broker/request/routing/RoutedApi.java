@@ -7,6 +7,7 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.metrics.ApiCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -34,6 +35,7 @@ public final class RoutedApi implements BrokerApi {
     private final Forwarder forwarder;
     private final RequestMemory memory;
     private final ApiCounters counters;
+    private final Expansions expansions = new Expansions();
     private final Supplier<MetadataImage> image;
     private final Function<GroupId, @Nullable LeaderHeard> localView;
 
@@ -70,15 +72,27 @@ public final class RoutedApi implements BrokerApi {
                     Failures.of(ErrorCode.BUSY, "the node's request memory is full; retry later", RETRY_WHEN_FULL_MS)));
         }
         long begun = System.nanoTime();
-        CompletableFuture<Response<T>> result =
-                new RoutedCall<>(this, caller, request, () -> memory.release(size)).start();
-        var unused = result.whenComplete((response, thrown) -> counters.finished(
-                api,
-                System.nanoTime() - begun,
-                thrown instanceof CallFailedException failed
-                        ? ErrorCode.of(failed.failure().getCode())
-                        : null));
+        CompletableFuture<Response<T>> result = new CompletableFuture<>();
+        var unused = route(caller, request).whenComplete((response, thrown) -> {
+            memory.release(size);
+            counters.finished(
+                    api,
+                    System.nanoTime() - begun,
+                    thrown instanceof CallFailedException failed ? failed.code() : null);
+            if (thrown == null) {
+                result.complete(response);
+            } else {
+                result.completeExceptionally(thrown);
+            }
+        });
         return result;
+    }
+
+    private <T extends Message> CompletableFuture<Response<T>> route(Caller caller, Request<T> request) {
+        ReservedMemory reserved = request.memory();
+        return reserved != null && BudgetedRead.returnsMessages(request.api())
+                ? new BudgetedRead<>(this, caller, request, reserved, expansions).start()
+                : new RoutedCall<>(this, caller, request, ResponseRoom.UNCOUNTED).start();
     }
 
     @Override
@@ -109,12 +123,12 @@ public final class RoutedApi implements BrokerApi {
 
     /** Sends a request to a node once. Cancelling the result drops the request where that is still possible. */
     <T extends Message> CompletableFuture<Response<T>> send(
-            int node, Caller caller, Request<T> request, Target target) {
+            int node, Caller caller, Request<T> request, Target target, ResponseRoom room) {
         Node other = node == nodeId ? null : image.get().node(node).orElse(null);
         if (other != null && other.client().port() > 0) {
-            return forwarder.forward(other.client(), caller, request, target);
+            return forwarder.forward(other.client(), caller, request, target, room.credit());
         }
-        LocalCall<T> call = new LocalCall<>(caller, request);
+        LocalCall<T> call = new LocalCall<>(caller, request, room);
         dispatcher.handle(call);
         return call.result();
     }

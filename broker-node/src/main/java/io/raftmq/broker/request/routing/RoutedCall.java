@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The attempts of one request to reach the node that can serve it. Owned by the caller's event loop. */
@@ -29,18 +30,18 @@ final class RoutedCall<T extends Message> {
     private final Caller caller;
     private final Request<T> request;
     private final Target target;
-    private final Runnable release;
+    private final ResponseRoom room;
     private final long deadline;
     private final CompletableFuture<Response<T>> result = new CompletableFuture<>();
     private int failures;
     private long firstFailureNanos;
 
-    RoutedCall(RoutedApi api, Caller caller, Request<T> request, Runnable release) {
+    RoutedCall(RoutedApi api, Caller caller, Request<T> request, ResponseRoom room) {
         this.api = api;
         this.caller = caller;
         this.request = request;
         this.target = Target.of(request);
-        this.release = release;
+        this.room = room;
         this.deadline =
                 System.nanoTime() + request.timeout().toNanos() + TimeUnit.MILLISECONDS.toNanos(target.waitMs());
     }
@@ -52,47 +53,56 @@ final class RoutedCall<T extends Message> {
 
     /** @param unknown whether an earlier attempt may have taken effect */
     private void attempt(int node, boolean unknown) {
-        CompletableFuture<Response<T>> attempt = api.send(node, caller, request, target);
+        CompletableFuture<Response<T>> attempt = api.send(node, caller, request, target, room);
         int leader = leader();
-        var unused = attempt.whenComplete((response, thrown) -> caller.later(0, () -> {
-            if (thrown == null) {
-                release.run();
-                result.complete(response);
-            } else {
-                failed(node, failureOf(thrown), unknown);
+        // The timer must not keep a response in memory, so it reaches this call only through the reference.
+        AtomicReference<@Nullable Runnable> check = new AtomicReference<>(() -> check(attempt, node, leader));
+        var unused = attempt.thenApply(room::arrived)
+                .whenComplete((response, thrown) -> caller.later(0, () -> {
+                    check.set(null);
+                    if (thrown == null) {
+
+                        result.complete(response);
+                    } else {
+                        failed(node, failureOf(thrown), unknown);
+                    }
+                }));
+        if (!attempt.isDone()) {
+            repeat(caller, target.waitMs() > 0 ? CHECK_LONG_POLL_MS : CHECK_MS, check);
+        }
+    }
+
+    private static void repeat(Caller caller, int periodMs, AtomicReference<@Nullable Runnable> task) {
+        caller.later(periodMs, () -> {
+            Runnable current = task.get();
+            if (current != null) {
+                current.run();
+                repeat(caller, periodMs, task);
             }
-        }));
-        watch(attempt, node, leader);
+        });
     }
 
     /** A frozen node neither responds nor closes its connections, so an attempt ends when another node takes over. */
-    private void watch(CompletableFuture<Response<T>> attempt, int node, int leaderAtStart) {
+    private void check(CompletableFuture<Response<T>> attempt, int node, int leaderAtStart) {
         if (attempt.isDone()) {
             return;
         }
-        caller.later(target.waitMs() > 0 ? CHECK_LONG_POLL_MS : CHECK_MS, () -> {
-            if (attempt.isDone()) {
-                return;
-            }
-            int leader = leader();
-            if (System.nanoTime() - deadline > 0) {
-                giveUp(
-                        attempt,
-                        ErrorCode.TIMED_OUT,
-                        request.api() + " did not complete within "
-                                + request.timeout().toMillis() + " ms");
-            } else if (node != api.nodeId()
-                    && leader != node
-                    && leader != leaderAtStart
-                    && leader != Replica.UNKNOWN_NODE) {
-                giveUp(
-                        attempt,
-                        ErrorCode.NOT_LEADER,
-                        "node " + node + " had not responded when node " + leader + " became leader");
-            } else {
-                watch(attempt, node, leaderAtStart);
-            }
-        });
+        int leader = leader();
+        if (System.nanoTime() - deadline > 0) {
+            giveUp(
+                    attempt,
+                    ErrorCode.TIMED_OUT,
+                    request.api() + " did not complete within "
+                            + request.timeout().toMillis() + " ms");
+        } else if (node != api.nodeId()
+                && leader != node
+                && leader != leaderAtStart
+                && leader != Replica.UNKNOWN_NODE) {
+            giveUp(
+                    attempt,
+                    ErrorCode.NOT_LEADER,
+                    "node " + node + " had not responded when node " + leader + " became leader");
+        }
     }
 
     private static void giveUp(CompletableFuture<?> attempt, ErrorCode code, String why) {
@@ -119,7 +129,7 @@ final class RoutedCall<T extends Message> {
             caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
             return;
         }
-        release.run();
+
         result.completeExceptionally(new CallFailedException(
                 failure.toBuilder().setOutcomeUnknown(unknown).build()));
     }

@@ -64,7 +64,7 @@ final class ConnectionTable {
         requestBytes -= bytes;
     }
 
-    /** Makes room for a response by closing the connections that have been slowest to read theirs. */
+    /** Makes room for a response without messages by closing the connections that have been slowest to read theirs. */
     void writing(HttpConnection connection, int bytes) {
         while (responseBytes > budget && !writing.isEmpty()) {
             HttpConnection slowest = writing.keySet().iterator().next();

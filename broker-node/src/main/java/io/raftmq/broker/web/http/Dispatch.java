@@ -1,12 +1,15 @@
 package io.raftmq.broker.web.http;
 
+import io.netty.channel.Channel;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.Recipient;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,11 @@ final class Dispatch {
         this.workers = workers;
         this.monitoring = monitoring;
         this.maxInFlight = maxInFlight;
+    }
+
+    @Nullable
+    Recipient recipient(Channel channel) {
+        return gate.recipient(channel);
     }
 
     /** Called on the event loop. The future never fails. */
@@ -99,7 +107,8 @@ final class Dispatch {
                         }
                         return handler.handle(known);
                     });
-                    Executor finishing = response.isDone() ? Runnable::run : this::onWorkerIfPossible;
+
+                    Executor finishing = response.isDone() ? Runnable::run : task -> finish(request, task);
                     return response.handleAsync(
                             (done, thrown) -> compressed(
                                     request, thrown == null ? done : failed(known, need, HttpError.of(thrown))),
@@ -109,7 +118,12 @@ final class Dispatch {
     }
 
     /** A response that exists is sent even if the workers' queue is full: the request has taken effect. */
-    private void onWorkerIfPossible(Runnable task) {
+    private void finish(Received request, Runnable task) {
+        if (request.holdsMemory()) {
+            // All workers may be waiting for that memory.
+            ForkJoinPool.commonPool().execute(task);
+            return;
+        }
         try {
             workers.execute(task);
         } catch (HttpError full) {

@@ -1,9 +1,11 @@
 package io.raftmq.broker.web.http;
 
+import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.Recipient;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.web.inprocess.InProcessClients;
 import io.raftmq.broker.web.inprocess.UserClient;
@@ -38,6 +40,13 @@ final class Gate {
 
     void serve(InProcessClients started) {
         clients = started;
+    }
+
+    /** Null while the node is starting. */
+    @Nullable
+    Recipient recipient(Channel channel) {
+        InProcessClients started = clients;
+        return started == null ? null : started.recipient(channel);
     }
 
     boolean hasUsers() {
@@ -146,6 +155,6 @@ final class Gate {
             throw new HttpError(503, "NOT_READY", "the node is starting");
         }
         boolean figuresOnly = user == null && anonymousRefusal(request, Need.CHANGE) != null;
-        return started.open(user, request.address(), request.open(), figuresOnly);
+        return started.open(user, request.address(), request.open(), figuresOnly, request.memory());
     }
 }

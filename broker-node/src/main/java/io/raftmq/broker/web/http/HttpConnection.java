@@ -20,6 +20,8 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ReservedMemory;
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -61,6 +63,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private State state = State.IDLE;
     private @Nullable HttpRequest head;
+    private @Nullable Recipient recipient;
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private @Nullable Future<?> deadline;
     private volatile boolean inputEnded;
@@ -198,31 +201,47 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         state = State.SERVING;
         cancelDeadline();
         table.waitsForHandler(this);
+        if (recipient == null) {
+            recipient = dispatch.recipient(channel);
+        }
+        ReservedMemory memory = recipient == null ? null : recipient.newReservation();
         Received received = new Received(
                 request,
                 takeBody(),
                 ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                 channel.pipeline().get(SslHandler.class) != null,
-                () -> channel.isActive() && !inputEnded);
+                () -> channel.isActive() && !inputEnded,
+                memory);
         var unused = dispatch.serve(received)
                 .thenAcceptAsync(
                         response -> {
                             table.releaseRequest(received.body().length);
                             if (state == State.SERVING) {
-                                respond(request, response);
+                                respond(request, response, memory);
+                            } else if (memory != null) {
+                                memory.lost();
                             }
                         },
                         channel.eventLoop());
     }
 
-    private void respond(HttpRequest request, WebResponse response) {
+    private void respond(HttpRequest request, WebResponse response, @Nullable ReservedMemory memory) {
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         head = null;
         enter(State.WRITING, timeouts.request(), this::close);
         Object encoded = Responses.encode(response, !request.method().equals(HttpMethod.HEAD), keepAlive);
-        table.writing(this, response.body().length);
+        if (memory != null && !memory.isEmpty()) {
+            memory.sending(response.body().length);
+        } else {
+            table.writing(this, response.body().length);
+        }
         var unused = channel.writeAndFlush(encoded).addListener(written -> {
             table.written(this);
+            if (memory != null && written.isSuccess()) {
+                memory.close();
+            } else if (memory != null) {
+                memory.lost();
+            }
             if (written.isSuccess() && keepAlive && state == State.WRITING) {
                 next();
             } else {

@@ -1,20 +1,33 @@
 package io.raftmq.broker.web.http;
 
 import io.netty.handler.codec.http.HttpRequest;
+import io.raftmq.broker.api.ReservedMemory;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request as it was read from the connection.
  *
  * @param secure whether the connection uses TLS
  * @param open whether the client still waits for the response
+ * @param memory for the messages of the response; null while the node is starting
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Received(HttpRequest head, byte[] body, InetAddress address, boolean secure, BooleanSupplier open) {
+record Received(
+        HttpRequest head,
+        byte[] body,
+        InetAddress address,
+        boolean secure,
+        BooleanSupplier open,
+        @Nullable ReservedMemory memory) {
+    boolean holdsMemory() {
+        return memory != null && !memory.isEmpty();
+    }
+
     String method() {
         return head.method().name();
     }

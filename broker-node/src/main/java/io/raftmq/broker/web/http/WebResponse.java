@@ -1,7 +1,5 @@
 package io.raftmq.broker.web.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,11 +12,6 @@ import java.util.zip.GZIPOutputStream;
 /** A complete response. The server adds the security headers, and {@code Cache-Control: no-store} unless it is set. Immutable. */
 public final class WebResponse {
     private static final int MIN_GZIP_BYTES = 1_024;
-
-    /** Loaded on first use, which keeps Jackson out of a node's start. */
-    private static final class Json {
-        static final ObjectMapper MAPPER = new ObjectMapper();
-    }
 
     private final int status;
     private final Map<String, String> headers;
@@ -50,8 +43,8 @@ public final class WebResponse {
     /** Serializes a Jackson tree, or maps, lists and records of plain values. */
     public static WebResponse json(Object value) {
         try {
-            return of("application/json", Json.MAPPER.writeValueAsBytes(value));
-        } catch (JsonProcessingException e) {
+            return of("application/json", JsonBytes.of(value));
+        } catch (IOException e) {
             throw new IllegalStateException("cannot serialize " + value.getClass(), e);
         }
     }
@@ -115,7 +108,7 @@ public final class WebResponse {
     }
 
     WebResponse gzipped() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(body.length / 4);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(Math.min(body.length / 4, 1 << 20));
         try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
             out.write(body);
         } catch (IOException e) {

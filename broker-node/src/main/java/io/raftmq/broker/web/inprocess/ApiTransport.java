@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** Passes one user's requests to {@link BrokerApi}. Thread-safe. */
 final class ApiTransport implements Transport {
@@ -29,12 +30,22 @@ final class ApiTransport implements Transport {
     private final Caller caller;
     private final Endpoint self;
     private final boolean figuresOnly;
+    private final @Nullable PagedReads pages;
 
     ApiTransport(BrokerApi api, Caller caller, Endpoint self, boolean figuresOnly) {
+        this(api, caller, self, figuresOnly, null);
+    }
+
+    private ApiTransport(BrokerApi api, Caller caller, Endpoint self, boolean figuresOnly, @Nullable PagedReads pages) {
+        this.pages = pages;
         this.api = api;
         this.caller = caller;
         this.self = self;
         this.figuresOnly = figuresOnly;
+    }
+
+    ApiTransport reading(@Nullable PagedReads into) {
+        return new ApiTransport(api, caller, self, figuresOnly, into);
     }
 
     <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
@@ -44,7 +55,9 @@ final class ApiTransport implements Transport {
                     request.api() + " is not allowed: without a login this port shows only figures (see http.admin)"));
         }
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(same -> api.call(caller, same), task -> caller.later(0, task));
+                .thenComposeAsync(
+                        same -> pages == null ? api.call(caller, same) : pages.call(api, caller, same),
+                        task -> caller.later(0, task));
     }
 
     private static boolean isObservation(Request<?> request) {
@@ -66,7 +79,9 @@ final class ApiTransport implements Transport {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (thrown == null) {
                 reply.complete(new Reply<>(response.header(), response.payload()));
-            } else if (!caller.isOpen() || cause instanceof RejectedExecutionException) {
+            } else if (!caller.isOpen()
+                    || (pages != null && pages.isClosed())
+                    || cause instanceof RejectedExecutionException) {
                 reply.completeExceptionally(RequestException.local(
                                 FailureCode.CLOSED, "the client has disconnected, or the node is stopping")
                         .perhapsDone());

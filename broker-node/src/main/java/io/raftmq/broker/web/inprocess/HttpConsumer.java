@@ -3,6 +3,7 @@ package io.raftmq.broker.web.inprocess;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.GroupStart;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.common.Workers;
 import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
@@ -19,6 +20,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.DeadLetterInfo;
 import io.raftmq.client.wire.proto.LeaseTerms;
+import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the receives of one user with equal options for a {@link LeaseConsumer}. Thread-safe. */
 final class HttpConsumer {
@@ -79,13 +82,15 @@ final class HttpConsumer {
         return new GroupStart(from, time == null ? 0 : time.toEpochMilli(), false);
     }
 
-    CompletableFuture<List<MessageView>> receive(int max, int invisibleMs, Duration wait, BooleanSupplier open) {
+    CompletableFuture<List<MessageView>> receive(
+            int max, int invisibleMs, Duration wait, BooleanSupplier open, @Nullable ReservedMemory memory) {
         Demand demand = new Demand(filters, Demand.ALL, max, 1, invisibleMs, wait.toMillis(), GRACE_MS);
-        return CompletableFuture.completedFuture(demand).thenComposeAsync(same -> receive(demand, open), loop);
+        return CompletableFuture.completedFuture(demand).thenComposeAsync(same -> receive(demand, open, memory), loop);
     }
 
-    private CompletableFuture<List<MessageView>> receive(Demand demand, BooleanSupplier open) {
-        Receive receive = consumer.receive(demand, open, () -> {});
+    private CompletableFuture<List<MessageView>> receive(
+            Demand demand, BooleanSupplier open, @Nullable ReservedMemory memory) {
+        Receive receive = consumer.receive(demand, open, memory);
         ScheduledFuture<?> check = loop.scheduleWithFixedDelay(
                 () -> {
                     if (!open.getAsBoolean()) {
@@ -104,12 +109,22 @@ final class HttpConsumer {
                                 leased.ifPresent(unsent -> consumer.handBack(unsent.source(), unsent.leases()));
                                 throw new CallFailedException(ErrorCode.NOT_READY, "the client has disconnected");
                             }
+                            if (memory != null && leased.isPresent()) {
+                                handBackIfLost(
+                                        memory,
+                                        leased.get().source(),
+                                        leased.get().header());
+                            }
                             if (filtered) {
                                 long deadlineMs = busyUntil(demand.invisibleMs());
                                 messages.forEach(message -> receipts.add(Receipt.of(message), deadlineMs));
                             }
                             return messages;
                         }));
+    }
+
+    private void handBackIfLost(ReservedMemory memory, Source source, ReceiveResponse header) {
+        memory.whenLost(() -> loop.execute(() -> consumer.handBack(source, header.getLeasesList())));
     }
 
     private CompletableFuture<List<MessageView>> decode(Leased leased) {

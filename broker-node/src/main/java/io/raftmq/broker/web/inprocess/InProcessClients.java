@@ -1,10 +1,13 @@
 package io.raftmq.broker.web.inprocess;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.Workers;
 import io.raftmq.client.ClientOptions;
@@ -83,7 +86,22 @@ public final class InProcessClients implements AutoCloseable {
      * @param figuresOnly refuses everything that the observe grant does not allow
      */
     public UserClient open(@Nullable Principal user, InetAddress address, BooleanSupplier open, boolean figuresOnly) {
-        return new UserClient(this, new Identity(user, address, figuresOnly), open);
+        return open(user, address, open, figuresOnly, null);
+    }
+
+    /** @param memory counts the messages that the client reads; the caller closes it */
+    public UserClient open(
+            @Nullable Principal user,
+            InetAddress address,
+            BooleanSupplier open,
+            boolean figuresOnly,
+            @Nullable ReservedMemory memory) {
+        return new UserClient(this, new Identity(user, address, figuresOnly), open, memory);
+    }
+
+    /** An HTTP connection's account with the node's response memory. */
+    public Recipient recipient(Channel channel) {
+        return node.server().recipient(channel, Recipient.JSON_COPIES);
     }
 
     private synchronized EmbeddedClients clients() {
@@ -153,11 +171,12 @@ public final class InProcessClients implements AutoCloseable {
             SimpleConsumerOptions options,
             int max,
             int invisibleMs,
-            Duration wait) {
+            Duration wait,
+            @Nullable ReservedMemory memory) {
         return consumers.use(
                 new ConsumerKey(identity, options),
                 () -> new HttpConsumer(this, identity, workers, options),
-                consumer -> consumer.receive(max, invisibleMs, wait, open));
+                consumer -> consumer.receive(max, invisibleMs, wait, open, memory));
     }
 
     void leaseChanged(String group, int leaseMs, Receipt... receipts) {

@@ -2,6 +2,7 @@ package io.raftmq.broker.web.inprocess;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.LeaseCalls;
@@ -30,9 +31,17 @@ public final class UserClient {
     private final InProcessClients shared;
     private final InProcessClients.Identity identity;
     private final BooleanSupplier open;
+    private final @Nullable ReservedMemory memory;
+    private final @Nullable PagedReads pages;
     private @Nullable RaftMqClient client;
 
-    UserClient(InProcessClients shared, InProcessClients.Identity identity, BooleanSupplier open) {
+    UserClient(
+            InProcessClients shared,
+            InProcessClients.Identity identity,
+            BooleanSupplier open,
+            @Nullable ReservedMemory memory) {
+        this.memory = memory;
+        this.pages = memory == null ? null : new PagedReads(memory);
         this.shared = shared;
         this.identity = identity;
         this.open = open;
@@ -55,7 +64,7 @@ public final class UserClient {
 
     /** A request of the native protocol, from any thread. Fails with {@link CallFailedException}. */
     public <T extends com.google.protobuf.Message> CompletableFuture<Response<T>> call(Request<T> request) {
-        return shared.transport(identity, open).call(request);
+        return shared.transport(identity, open).reading(pages).call(request);
     }
 
     /** Sends through an idempotent producer that this user's requests share. */
@@ -69,7 +78,7 @@ public final class UserClient {
      */
     public CompletableFuture<List<MessageView>> receive(
             SimpleConsumerOptions options, int max, Duration invisible, Duration wait) {
-        return shared.receive(identity, open, options, max, millis(invisible), wait);
+        return shared.receive(identity, open, options, max, millis(invisible), wait, memory);
     }
 
     /** Acknowledges messages that were received through any node. All are attempted; fails with LEASE_EXPIRED if another consumer has one. */
@@ -131,7 +140,7 @@ public final class UserClient {
 
     private synchronized RaftMqClient client() {
         if (client == null) {
-            client = shared.client(shared.transport(identity, open));
+            client = shared.client(shared.transport(identity, open).reading(pages));
         }
         return client;
     }

@@ -251,7 +251,8 @@ class WebServerTest {
                 new byte[0],
                 InetAddress.getLoopbackAddress(),
                 false,
-                () -> true);
+                () -> true,
+                null);
         assertThat(offLoopback.refusal(any, null, Need.OBSERVE)).isNull();
         assertThat(offLoopback.refusal(any, null, Need.CHANGE)).hasMessageContaining("http.admin");
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.common.lease;
 
 import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.filter.SubscriptionCheck;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.client.wire.ErrorCode;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One client's part in a shared group. A front end translates requests into its calls. Owned by the client's event loop. */
 public final class LeaseConsumer {
@@ -93,10 +95,10 @@ public final class LeaseConsumer {
      * Begins a receive, and subscribes to its topics.
      *
      * @param open whether a response can still reach the client; asked from other threads too
-     * @param admission runs before messages are leased, and throws to refuse
+     * @param memory counts the messages; the caller closes it
      */
-    public Receive receive(Demand demand, BooleanSupplier open, Runnable admission) {
-        Receive receive = new Receive(this, feed(demand.filters().keySet()), demand, open, admission);
+    public Receive receive(Demand demand, BooleanSupplier open, @Nullable ReservedMemory memory) {
+        Receive receive = new Receive(this, feed(demand.filters().keySet()), demand, open, memory);
         receives.add(receive);
         hasReceived = true;
         receive.start();

@@ -2,8 +2,10 @@ package io.raftmq.broker.gateway.common.lease;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Lease;
@@ -13,7 +15,6 @@ import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * Owned by the client's event loop.
  */
 public final class Receive {
-    /** By how much a response may grow when it is decompressed. */
-    private static final long MAX_EXPANSION = 4;
 
     /** After this long a waiting receive looks for new partitions. */
     private static final long MAX_PARK_MS = 1_000;
@@ -51,7 +50,7 @@ public final class Receive {
     private final Demand demand;
     private final Feed feed;
     private final BooleanSupplier open;
-    private final Runnable admission;
+    private final @Nullable ReservedMemory memory;
     private final long deadlineMs;
     private final CompletableFuture<Optional<Leased>> result = new CompletableFuture<>();
     private final Set<Source> asked = new HashSet<>();
@@ -63,13 +62,13 @@ public final class Receive {
     private @Nullable ScheduledFuture<?> alarm;
     private long askedAtMs;
 
-    Receive(LeaseConsumer consumer, Feed feed, Demand demand, BooleanSupplier open, Runnable admission) {
+    Receive(LeaseConsumer consumer, Feed feed, Demand demand, BooleanSupplier open, @Nullable ReservedMemory memory) {
         this.consumer = consumer;
         this.client = consumer.client();
         this.feed = feed;
         this.demand = demand;
         this.open = open;
-        this.admission = admission;
+        this.memory = memory;
         this.deadlineMs = client.nowMs() + demand.waitMs();
     }
 
@@ -202,7 +201,7 @@ public final class Receive {
     }
 
     private void ask(Feed.Part part, int maxMessages, long waitMs, long leftMs) {
-        admission.run();
+
         Source source = part.source();
         asked.add(source);
         askedAtMs = client.nowMs();
@@ -220,6 +219,7 @@ public final class Receive {
                 .build();
         var unused = client.poll(
                         Request.of(ApiKey.RECEIVE, request)
+                                .into(memory)
                                 .withTimeout(TIMEOUT)
                                 .retryingFor(leftMs <= 0 && failures.size() == 1 ? ONE_RETRY : Duration.ZERO),
                         this::isWanted)
@@ -254,12 +254,12 @@ public final class Receive {
             return;
         }
         String topic = client.image().topic(source.topicUid()).map(Topic::name).orElse("");
-        Leased leased = Leased.of(
+        Leased leased = new Leased(
                 source,
                 topic,
-                response,
-                MAX_EXPANSION * request.getMaxBytes(),
-                surplus -> consumer.calls().handBack(source, List.of(surplus)));
+                response.header(),
+                response.payload(),
+                StoredRecord.uncompressedBytes(response.payload()));
         if (isWanted()) {
             end(Optional.of(leased));
         } else {

@@ -23,11 +23,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     CompletableFuture<Void> run() {
         member.handBackIfRepeated(terms);
         Demand demand = terms.demand(member.filterFor(terms), rpc.remainingMs(Long.MAX_VALUE));
-        Receive receive = member.consumer().receive(demand, rpc::isOpen, () -> {
-            if (!rpc.charge(0)) {
-                throw Rpc.memoryFull();
-            }
-        });
+        Receive receive = member.consumer().receive(demand, rpc::isOpen, rpc.memory());
         if (!terms.isPush() && rpc.client().isJava()) {
             member.consumer().countTurn(terms.topic().getName());
         }
@@ -54,7 +50,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         if (leased.isSmall()) {
             return CompletableFuture.completedFuture(Delivery.of(terms, leased));
         }
-        rpc.charge(leased.payload().remaining());
+
         return rpc.client()
                 .server()
                 .workers()

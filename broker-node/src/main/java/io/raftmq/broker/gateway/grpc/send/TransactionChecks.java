@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.grpc.send;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.Futures;
@@ -45,6 +46,8 @@ public final class TransactionChecks implements AutoCloseable {
     private static final long MIN_PERIOD_MS = 100;
     private static final long MAX_PERIOD_MS = 3_000;
     private static final int UNPROVEN_EVERY = 3;
+    private static final int WRITE_BYTES = 1 << 20;
+    private static final int READ_POLL_MS = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerContext server;
@@ -149,18 +152,16 @@ public final class TransactionChecks implements AutoCloseable {
         if (stream == null || !stream.isReady() || !client.maySendTo(topic.name())) {
             return CompletableFuture.completedFuture(false);
         }
+        ReservedMemory memory = stream.newReservation();
         return client.call(TakenChecks.request(new GroupId(topic.uid(), partition), topic.name())
-                        .withTimeout(TIMEOUT))
+                        .withTimeout(TIMEOUT)
+                        .into(memory))
                 .thenApply(TakenChecks::new)
-                .thenCompose(taken -> taken.checks().isEmpty()
-                        ? CompletableFuture.completedFuture(List.<TelemetryCommand>of())
-                        : server.workers().run(() -> commands(topic, partition, taken), client.loop()))
-                .thenCompose(commands -> {
-                    commands.forEach(stream::write);
-                    return commands.size() == TakenChecks.MAX_CHECKS
-                            ? check(client, topic, partition)
-                            : CompletableFuture.completedFuture(true);
-                })
+                .thenCompose(taken -> write(stream, topic, partition, taken, 0))
+                .whenComplete((written, thrown) -> memory.close())
+                .thenCompose(written -> written == TakenChecks.MAX_CHECKS
+                        ? check(client, topic, partition)
+                        : CompletableFuture.completedFuture(true))
                 .exceptionally(thrown -> {
                     LOG.debug(
                             "checks for topic {} failed and will be repeated: {}",
@@ -170,11 +171,50 @@ public final class TransactionChecks implements AutoCloseable {
                 });
     }
 
-    private static List<TelemetryCommand> commands(Topic topic, int partition, TakenChecks taken) {
+    /** Writes the checks a few at a time, as the producer reads them. Completes with how many were written. */
+    private CompletableFuture<Integer> write(Rpc stream, Topic topic, int partition, TakenChecks taken, int from) {
+        if (from == taken.checks().size()) {
+            return CompletableFuture.completedFuture(from);
+        }
+        return server.workers()
+                .run(
+                        () -> commands(topic, partition, taken, from),
+                        stream.client().loop())
+                .thenCompose(commands -> {
+                    int next = from + commands.size();
+                    ReservedMemory unsent = stream.newReservation();
+                    unsent.sending(commands.stream()
+                            .mapToLong(TelemetryCommand::getSerializedSize)
+                            .sum());
+                    commands.forEach(stream::write);
+                    CompletableFuture<Boolean> read = new CompletableFuture<>();
+                    awaitRead(stream, unsent, read, TIMEOUT.toMillis());
+                    return read.thenCompose(inTime -> inTime
+                            ? write(stream, topic, partition, taken, next)
+                            : CompletableFuture.completedFuture(next));
+                });
+    }
+
+    /** A slow producer must not hold up the round, but its bytes count until it has read them. */
+    private static void awaitRead(Rpc stream, ReservedMemory unsent, CompletableFuture<Boolean> read, long leftMs) {
+        if (stream.isReady() || !stream.isOpen()) {
+            unsent.close();
+            read.complete(stream.isOpen());
+            return;
+        }
+        if (leftMs <= 0) {
+            read.complete(false);
+        }
+        var unused = stream.client().later(READ_POLL_MS, () -> awaitRead(stream, unsent, read, leftMs - READ_POLL_MS));
+    }
+
+    private static List<TelemetryCommand> commands(Topic topic, int partition, TakenChecks taken, int from) {
         DeliveredMessages messages = new DeliveredMessages(
                 Resource.newBuilder().setName(topic.name()).build(), topic.uid(), partition);
         List<TelemetryCommand> commands = new ArrayList<>();
-        for (TransactionCheck check : taken.checks()) {
+        long bytes = 0;
+        for (int i = from; i < taken.checks().size() && bytes < WRITE_BYTES; i++) {
+            TransactionCheck check = taken.checks().get(i);
             MessageRecord half = taken.message(check);
             Handle id = new Handle(Handle.Kind.TRANSACTION, topic.uid(), partition, check.getId(), check.getCheck());
             commands.add(TelemetryCommand.newBuilder()
@@ -185,6 +225,7 @@ public final class TransactionChecks implements AutoCloseable {
                                     half,
                                     messages.describe(new StoredRecord(check.getId(), check.getStoreTimeMs(), half)))))
                     .build());
+            bytes += commands.get(i - from).getSerializedSize();
         }
         return commands;
     }

@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -42,6 +44,7 @@ final class GrpcConnection {
     private final InetSocketAddress remote;
     private final BrokerConfig.Net limits;
     private final RequestMemory memory;
+    private final Recipient recipient;
     private final Authenticator authenticator;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<Rpc> calls = new HashSet<>();
@@ -56,6 +59,7 @@ final class GrpcConnection {
         this.remote = remote;
         this.limits = server.node().config().net();
         this.memory = server.node().server().memory();
+        this.recipient = server.node().server().recipient(channel, Recipient.BINARY_COPIES);
         this.authenticator = new Authenticator(server.node().access(), remote.getAddress(), loop());
         server.counters().connections().incrementAndGet();
         var ticks = loop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
@@ -80,6 +84,10 @@ final class GrpcConnection {
 
     InetSocketAddress remote() {
         return remote;
+    }
+
+    ReservedMemory newReservation() {
+        return recipient.newReservation();
     }
 
     void markEncrypted() {

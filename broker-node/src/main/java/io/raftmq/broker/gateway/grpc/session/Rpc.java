@@ -6,6 +6,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -29,6 +30,7 @@ public final class Rpc {
     private static final int OVERHEAD_BYTES = 1_024;
 
     private final GrpcConnection connection;
+    private final ReservedMemory memory;
     private final ServerCall<byte[], byte[]> call;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -48,10 +50,21 @@ public final class Rpc {
     Rpc(GrpcConnection connection, ServerCall<byte[], byte[]> call) {
         this.connection = connection;
         this.call = call;
+        this.memory = connection.newReservation();
     }
 
     public Client client() {
         return Objects.requireNonNull(client);
+    }
+
+    /** For the messages that it responds with. */
+    public ReservedMemory memory() {
+        return memory;
+    }
+
+    /** For messages that are written to a stream. The caller closes it. */
+    public ReservedMemory newReservation() {
+        return connection.newReservation();
     }
 
     /** Whether a response can still reach the client. */
@@ -102,10 +115,16 @@ public final class Rpc {
         }
         try {
             if (!cancelled) {
+                long bytes = 0;
                 for (byte[] message : messages) {
-                    charge(message.length);
-                    send(message);
+                    bytes += message.length;
                 }
+                if (memory.isEmpty()) {
+                    charge(bytes);
+                } else {
+                    memory.sending(bytes);
+                }
+                messages.forEach(this::send);
                 call.close(Status.OK, new Metadata());
             }
         } finally {
@@ -193,6 +212,7 @@ public final class Rpc {
 
     private void releaseHolder() {
         if (holders.decrementAndGet() == 0) {
+            memory.close();
             connection.release(charged.getAndSet(0));
         }
     }

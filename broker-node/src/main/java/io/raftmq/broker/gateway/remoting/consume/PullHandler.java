@@ -174,6 +174,7 @@ final class PullHandler implements CommandHandler {
         return encode(pull.exchange(), response, topic, key).thenCompose(fetched -> {
             long passed = fetched.nextOffset() - key.offset();
             if (passed == 0 && key.offset() < fetched.maxOffset()) {
+                pull.exchange().memory().release(response.reservedBytes());
                 if (key.filter().retries() != null) {
                     return positions.awaitTurn(pull, topic);
                 }

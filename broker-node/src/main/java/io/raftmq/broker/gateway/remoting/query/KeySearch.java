@@ -87,18 +87,16 @@ final class KeySearch {
                     return wantsMore[0];
                 })
                 .thenApply(wantsMore -> {
-                    reserveMemory();
+                    keepMatches(response.reservedBytes());
                     return wantsMore;
                 });
     }
 
-    /** Runs on the event loop. After a failure the exchange has released its memory, so no more may be counted. */
-    private synchronized void reserveMemory() {
-        long more = bytes - reserved;
-        if (more > 0 && !ended) {
-            reserved = bytes;
-            exchange.reserve(more);
-        }
+    /** Of a page's memory only that of the new matches stays reserved, with room for their copy in the response. */
+    private synchronized void keepMatches(long pageBytes) {
+        long kept = Math.max(0, Math.min(pageBytes, 2 * bytes - reserved));
+        reserved += kept;
+        exchange.memory().release(pageBytes - kept);
     }
 
     /** The index holds only hashes. */

@@ -3,6 +3,8 @@ package io.raftmq.broker.gateway.remoting.send;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TakenChecks;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -48,6 +50,7 @@ final class TransactionChecks {
 
     private final GatewayContext context;
     private final EventLoop loop;
+    private final Recipient recipient;
     private final Set<Due> running = new HashSet<>();
     private final Set<Due> waiting = new LinkedHashSet<>();
 
@@ -55,6 +58,7 @@ final class TransactionChecks {
 
     TransactionChecks(GatewayContext context) {
         this.context = context;
+        this.recipient = new Recipient(context.node().server().responses(), Recipient.BINARY_COPIES);
         this.loop = context.node().loops().next();
     }
 
@@ -129,12 +133,14 @@ final class TransactionChecks {
                 return CompletableFuture.completedFuture(true);
             }
         }
+        ReservedMemory memory = recipient.newReservation();
         return context.node()
                 .api()
                 .call(
                         context.node().admittedCaller(loop, context.open(), principal),
-                        TakenChecks.request(due.partition(), due.group()))
-                .thenCompose(response -> new Delivery(topic, due, new TakenChecks(response), producers).from(0));
+                        TakenChecks.request(due.partition(), due.group()).into(memory))
+                .thenCompose(response -> new Delivery(topic, due, new TakenChecks(response), producers).from(0))
+                .whenComplete((sent, thrown) -> memory.close());
     }
 
     /** Sends the checks of one response in turn, so that only one batch is decompressed at a time. */

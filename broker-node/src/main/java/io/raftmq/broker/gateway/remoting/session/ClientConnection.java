@@ -6,6 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.api.Recipient;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
@@ -37,6 +39,7 @@ public final class ClientConnection {
     private final long number = LAST_NUMBER.incrementAndGet();
     private final Channel channel;
     private final Connection limits;
+    private final Recipient recipient;
     private final boolean nameServerPort;
     private final Listener listener;
     private final Access.Mode accessMode;
@@ -49,6 +52,7 @@ public final class ClientConnection {
         this.listener = listener;
         this.channel = channel;
         this.limits = limits;
+        this.recipient = limits.newRecipient(Recipient.BINARY_COPIES);
         this.accessMode = Access.Mode.of(listener.access());
         this.nameServerPort = nameServerPort;
         this.remote = (InetSocketAddress) channel.remoteAddress();
@@ -116,7 +120,7 @@ public final class ClientConnection {
         if (!isOpen() || isBehind()) {
             return false;
         }
-        var unused = channel.writeAndFlush(frame(request.numbered(lastOpaque.incrementAndGet(), true)));
+        write(request.numbered(lastOpaque.incrementAndGet(), true));
         return true;
     }
 
@@ -135,11 +139,20 @@ public final class ClientConnection {
                                 "the client at " + address + " did not respond within " + timeout.toMillis() + " ms")),
                         timeout.toMillis(),
                         TimeUnit.MILLISECONDS);
-        var unused = channel.writeAndFlush(frame(request.numbered(opaque, false)));
+        write(request.numbered(opaque, false));
         return response.whenComplete((done, thrown) -> {
             awaited.remove(opaque);
             alarm.cancel(false);
         });
+    }
+
+    private void write(Command request) {
+        ReservedMemory memory = newReservation();
+        var unused = channel.writeAndFlush(frame(request, memory)).addListener(written -> memory.close());
+    }
+
+    ReservedMemory newReservation() {
+        return recipient.newReservation();
     }
 
     void responded(Command response) {
@@ -167,19 +180,23 @@ public final class ClientConnection {
     }
 
     /** Ends a request that was counted with {@link #take}. */
-    void finish(Command request, Command response, int bytes) {
+    void finish(Command request, Command response, int bytes, ReservedMemory memory) {
         if (request.isOneWay()) {
             limits.forget(bytes);
+            memory.close();
         } else if (response.body().length > SMALL_BODY && channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
             Command busy =
                     request.response(ResponseCode.SYSTEM_BUSY).withRemark("the client is not reading its responses");
-            limits.write(frame(busy), bytes, () -> {});
+            limits.write(frame(busy, memory), bytes, memory::close, () -> {});
         } else {
-            limits.write(frame(response), bytes, () -> {});
+            limits.write(frame(response, memory), bytes, memory::close, () -> {});
         }
     }
 
-    private static ByteBuf frame(Command command) {
+    private static ByteBuf frame(Command command, ReservedMemory memory) {
+        if (!memory.isEmpty() || command.body().length > SMALL_BODY) {
+            memory.sending(command.body().length);
+        }
         return Unpooled.wrappedBuffer(CommandCodec.head(command), command.body());
     }
 

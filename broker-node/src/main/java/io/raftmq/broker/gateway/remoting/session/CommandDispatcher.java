@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.session;
 
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.Workers;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -45,13 +46,15 @@ public final class CommandDispatcher {
         }
         counters.requests().increment();
         RefusedException refusal = connection.take(bytes) ? arrived.refusal() : Refusals.memoryFull();
+        ReservedMemory memory = connection.newReservation();
         CompletableFuture<Command> response = authenticate(admission, request, refusal)
                 .whenComplete((user, thrown) -> {
                     if (thrown != null) {
                         reporter.notAdmitted(connection, request, thrown);
                     }
                 })
-                .thenCompose(user -> handle(new Exchange(node, workers, connection, request, user.orElse(null))));
+                .thenCompose(
+                        user -> handle(new Exchange(node, workers, connection, request, user.orElse(null), memory)));
         long arrivedNanos = System.nanoTime();
         var unused = response.whenComplete((done, thrown) -> {
             if (thrown != null) {
@@ -60,11 +63,15 @@ public final class CommandDispatcher {
             Command result = thrown == null ? done : Refusals.response(request, thrown);
             long holdNanos = Refusals.notBefore(request, result).toNanos() - (System.nanoTime() - arrivedNanos);
             if (holdNanos > 0) {
+                memory.close();
                 var unusedTimer = connection
                         .loop()
-                        .schedule(() -> connection.finish(request, result, bytes), holdNanos, TimeUnit.NANOSECONDS);
+                        .schedule(
+                                () -> connection.finish(request, result, bytes, memory),
+                                holdNanos,
+                                TimeUnit.NANOSECONDS);
             } else {
-                connection.finish(request, result, bytes);
+                connection.finish(request, result, bytes, memory);
             }
         });
     }

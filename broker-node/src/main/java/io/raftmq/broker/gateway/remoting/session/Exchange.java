@@ -5,6 +5,7 @@ import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.Workers;
@@ -25,6 +26,7 @@ public final class Exchange {
     private final Workers workers;
     private final ClientConnection connection;
     private final Command request;
+    private final ReservedMemory memory;
     private final @Nullable Principal user;
     private final AtomicLong reserved = new AtomicLong();
     private volatile boolean released;
@@ -35,7 +37,9 @@ public final class Exchange {
             Workers workers,
             ClientConnection connection,
             Command request,
-            @Nullable Principal user) {
+            @Nullable Principal user,
+            ReservedMemory memory) {
+        this.memory = memory;
         this.node = node;
         this.workers = workers;
         this.connection = connection;
@@ -45,6 +49,11 @@ public final class Exchange {
 
     public Command request() {
         return request;
+    }
+
+    /** Counts the messages that its calls return, until its response has left. */
+    public ReservedMemory memory() {
+        return memory;
     }
 
     public ClientConnection connection() {
@@ -74,12 +83,12 @@ public final class Exchange {
                 user);
         caller.nameClient(connection.clientId());
         caller.session().useMode(connection.accessMode());
-        return node.api().call(caller, nativeRequest);
+        return node.api().call(caller, nativeRequest.into(memory));
     }
 
     /** Makes a native request with all permissions. The handler has checked what the client needs for it. */
     public <T extends Message> CompletableFuture<Response<T>> callAsNode(Request<T> nativeRequest) {
-        return node.api().call(node.nodeCaller(connection.loop()), nativeRequest);
+        return node.api().call(node.nodeCaller(connection.loop()), nativeRequest.into(memory));
     }
 
     /** Runs long work off the event loop. */

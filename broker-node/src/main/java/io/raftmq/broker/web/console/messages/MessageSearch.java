@@ -149,12 +149,14 @@ public final class MessageSearch {
         if (filled.size() > TAIL_PARTITIONS) {
             page.add(new Block.Notice(Tone.INFO, label("messages.somePartitions", TAIL_PARTITIONS), Cell.NONE));
         }
-        return page.add(table(
-                "messages.newest",
-                Tail.of(
+        Table newest = table("messages.newest", List.of());
+        Tail.of(
                         request,
                         visible.orElseThrow().topic().uid(),
-                        filled.stream().limit(TAIL_PARTITIONS).toList())));
+                        filled.stream().limit(TAIL_PARTITIONS).toList(),
+                        MessageSearch::row)
+                .forEach(newest::row);
+        return page.add(newest);
     }
 
     private static Table table(String key, List<MessageView> messages) {

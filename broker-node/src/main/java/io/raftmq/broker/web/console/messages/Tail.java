@@ -10,10 +10,12 @@ import io.raftmq.client.consumer.StoredBatches;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Reads the newest messages of some partitions, as the request's user, and usually with one fetch for each. */
 final class Tail {
@@ -22,9 +24,13 @@ final class Tail {
 
     private Tail() {}
 
-    /** Newest first. */
-    static List<MessageView> of(WebRequest request, long topicUid, List<PartitionStats> partitions) throws Exception {
-        List<MessageView> newest = new ArrayList<>();
+    private record Row<T>(Instant storeTime, long offset, T shown) {}
+
+    /** Newest first. Only what {@code show} returns is kept, so that large bodies are not all held at once. */
+    static <T> List<T> of(
+            WebRequest request, long topicUid, List<PartitionStats> partitions, Function<MessageView, T> show)
+            throws Exception {
+        List<Row<T>> newest = new ArrayList<>();
         for (PartitionStats partition : partitions) {
             long end = partition.report().getEndOffset();
             long averageBytes = Math.max(1, partition.report().getBytes() / Math.max(1, partition.messages()));
@@ -33,12 +39,12 @@ final class Tail {
                 long from = next;
                 for (MessageView message : fetch(request, topicUid, partition, from)) {
                     if (message.offset() >= from) {
-                        newest.add(message);
+                        newest.add(new Row<>(message.storeTime(), message.offset(), show.apply(message)));
                         next = message.offset() + 1;
                     }
                 }
-                newest.sort(Comparator.comparing(MessageView::storeTime)
-                        .thenComparingLong(MessageView::offset)
+                newest.sort(Comparator.comparing(Row<T>::storeTime)
+                        .thenComparingLong(Row::offset)
                         .reversed());
                 newest.subList(Math.min(MESSAGES, newest.size()), newest.size()).clear();
                 if (next == from) {
@@ -46,7 +52,7 @@ final class Tail {
                 }
             }
         }
-        return newest;
+        return newest.stream().map(Row::shown).toList();
     }
 
     private static List<MessageView> fetch(WebRequest request, long topicUid, PartitionStats partition, long offset)
