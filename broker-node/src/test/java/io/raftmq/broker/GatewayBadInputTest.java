@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.client.GroupSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -331,4 +332,15 @@ class GatewayBadInputTest {
                 "only the administrator is connected",
                 () -> gateway.node.rocketMq().counters().connections().get() == 1);
     }
+
+@Test
+void withoutAutoCreationASendCreatesTheTopicsOfExistingGroupsOnly() throws Exception {
+gateway.admin().alterGroup("declared", GroupSettings.unchanged().withMaxAttempts(3));
+for (String prefix : List.of("%RETRY%", "%DLQ%")) {
+assertThat(admin.ask(requests.of(10, "topic", prefix + "nobody")).remark()).contains("does not exist");
+}
+Nodes.await("the retry is stored", () -> admin.ask(requests.of(10, "topic", "%RETRY%declared")).code() == 0);
+
+assertThat(gateway.admin().listTopics()).contains("%RETRY%declared").noneMatch(name -> name.endsWith("nobody"));
+}
 }

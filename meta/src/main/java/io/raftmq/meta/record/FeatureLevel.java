@@ -64,6 +64,9 @@ public final class FeatureLevel {
     /** From here on nodes tell each other which partitions have a transaction check due. */
     public static final int DUE_CHECKS = 4;
 
+    /** From here on deleting a group also deletes its retry topic. */
+    public static final int RETRY_TOPIC_DELETION = 4;
+
     /** From here on partitions count what became of each group's messages: its ledger. */
     public static final int LEDGERS = 4;
 

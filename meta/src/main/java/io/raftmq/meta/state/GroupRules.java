@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.proto.TopicDeleted;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -282,7 +283,7 @@ final class GroupRules {
 
     Decision delete(DeleteGroupRequest request, MetadataImage image, LeaderMemory memory, long now) {
         if (isOnlySet(image, request.getGroup())) {
-            return deleted(request.getGroup());
+            return deleted(request.getGroup(), image);
         }
         ConsumerGroup group = present(image, request.getGroup());
         int live = memory.members().live(group.name(), now).size();
@@ -290,15 +291,19 @@ final class GroupRules {
         checkSure(group, memory, now);
         memory.members().forget(group.name());
         memory.handovers().forget(group.name());
-        return deleted(group.name());
+        return deleted(group.name(), image);
     }
 
-    private static Decision deleted(String name) {
-        return Decision.one(
-                MetaRecord.newBuilder()
-                        .setGroupDeleted(GroupDeleted.newBuilder().setName(name)),
-                DeleteGroupResponse.getDefaultInstance());
-    }
+/** The retry topic would occupy replicas for ever, and hand old retries to a new group of this name. */
+private static Decision deleted(String name, MetadataImage image) {
+List<MetaRecord> records = new ArrayList<>();
+records.add(MetaRecord.newBuilder().setGroupDeleted(GroupDeleted.newBuilder().setName(name)).build());
+image.topic(SystemTopic.RETRY.of(name))
+.filter(retries -> image.featureLevel() >= FeatureLevel.RETRY_TOPIC_DELETION)
+.filter(retries -> image.groups().values().stream().noneMatch(other -> !other.name().equals(name) && other.subscriptions().containsKey(retries.name())))
+.ifPresent(retries -> records.add(MetaRecord.newBuilder().setTopicDeleted(TopicDeleted.newBuilder().setUid(retries.uid())).build()));
+return new Decision(records, after -> DeleteGroupResponse.getDefaultInstance());
+}
 
     /** Whether all there is of a group are settings, made before its first member. */
     private static boolean isOnlySet(MetadataImage image, String name) {

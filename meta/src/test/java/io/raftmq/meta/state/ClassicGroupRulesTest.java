@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.Topic;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -176,4 +177,30 @@ class ClassicGroupRulesTest {
         register("c|d", null, "*", "a|b");
         assertThat(describe("c|d").getSubscriptions(0).getTopic()).isEqualTo("a|b");
     }
+
+@Test
+void aDeletedGroupTakesItsRetryTopicAlongUnlessAnotherGroupReadsIt() {
+formAt(4);
+register("auditor", members("a"), "*", "%RETRY%watched");
+failAndDelete("g");
+failAndDelete("watched");
+
+assertThat(world.image.topics().values()).extracting(Topic::name).containsExactlyInAnyOrder("%DEAD%g", "%DEAD%watched", "%RETRY%watched");
+}
+
+@Test
+void belowLevel4TheRetryTopicOutlivesItsGroup() {
+formAt(3);
+failAndDelete("g");
+
+assertThat(world.image.topic("%RETRY%g")).isPresent();
+}
+
+private void failAndDelete(String group) {
+register(group, members("a"), "*", "t", "%RETRY%" + group);
+world.create("%RETRY%" + group, 1, 1);
+world.create("%DEAD%" + group, 1, 1);
+register(group, members(), "*");
+world.ask(ApiKey.DELETE_GROUP, DeleteGroupRequest.newBuilder().setGroup(group).build());
+}
 }

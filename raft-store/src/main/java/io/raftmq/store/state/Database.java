@@ -44,6 +44,9 @@ final class Database implements AutoCloseable {
 
     private static final int OPEN_FILES = 512;
 
+    /** Every flush appends to the manifest, and a start reads all of it. RocksDB's default is 1 GiB; it raises this for many files. */
+    private static final long MANIFEST_BYTES = 4 << 20;
+
     private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final WriteOptions atOnce = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
@@ -78,7 +81,7 @@ final class Database implements AutoCloseable {
                 .setMaxBackgroundJobs(options.jobs())
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setKeepLogFileNum(2)
+                .setKeepLogFileNum(2).setMaxManifestFileSize(MANIFEST_BYTES)
                 .setStatsDumpPeriodSec(0)
                 .setListeners(List.of(work))
                 .setTableFormatConfig(new BlockBasedTableConfig()

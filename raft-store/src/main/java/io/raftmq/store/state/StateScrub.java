@@ -71,7 +71,8 @@ public final class StateScrub {
                 String manifest = Files.readString(file);
                 boolean valid =
                         manifest.matches("MANIFEST-\\d+\n") && Files.exists(file.resolveSibling(manifest.strip()));
-                return valid ? null : "it names no manifest";
+                // RocksDB may have replaced the manifest meanwhile.
+return valid || !manifest.equals(Files.readString(file)) ? null : "it names no manifest";
             }
             return null;
         } catch (NoSuchFileException e) {

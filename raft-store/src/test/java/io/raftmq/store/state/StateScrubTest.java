@@ -1,5 +1,6 @@
 package io.raftmq.store.state;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -60,4 +61,11 @@ class StateScrubTest {
         store.scrub().run(bytes -> {}, findings::add);
         return findings;
     }
+
+@Test
+void theManifestIsReplacedAtAFewMegabytes() throws IOException {
+StateStore.open(new StateOptions(directory, 1 << 20, 1 << 20), (what, cause) -> {}, () -> {}).close();
+
+assertThat(Files.readAllLines(first("OPTIONS-*"))).filteredOn(line -> line.contains("max_manifest_file_size")).containsExactly("  max_manifest_file_size=4194304");
+}
 }

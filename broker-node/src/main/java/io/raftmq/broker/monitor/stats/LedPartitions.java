@@ -65,8 +65,9 @@ final class LedPartitions {
         return meter.report(request, System.currentTimeMillis());
     }
 
-    void tickTraffic() {
+    void tickTraffic(MetadataImage image) {
         countTraffic(id -> true);
+meter.forget(image::wasDeleted, name -> isRegistered(image, name));
         meter.tick(System.currentTimeMillis(), today());
     }
 
@@ -119,6 +120,18 @@ final class LedPartitions {
         }
     }
 
+/** For a node whose statistics nobody collects. It reads the partitions only if a counted group may be gone. */
+void forgetDeleted(MetadataImage image) {
+counters.forgetTopics(image::wasDeleted);
+if (counters.partitions().values().stream().flatMap(partition -> partition.groups().keySet().stream()).anyMatch(name -> !isRegistered(image, name))) {
+collect(image);
+}
+}
+
+private static boolean isRegistered(MetadataImage image, String name) {
+return image.groups().containsKey(GroupKeys.group(name));
+}
+
     /** A group's counters in a topic go together, so that their sum never falls. */
     private void forgetDeleted(List<LedPartition> states, MetadataImage image) {
         Map<Long, Set<String>> withProgress = new HashMap<>();
@@ -128,8 +141,7 @@ final class LedPartitions {
         }
         counters.forgetTopics(image::wasDeleted);
         counters.partitions()
-                .forEach((id, partition) -> partition.retainGroups(name -> image.groups()
-                                .containsKey(GroupKeys.group(name))
+                .forEach((id, partition) -> partition.retainGroups(name -> isRegistered(image, name)
                         || withProgress.getOrDefault(id.topicUid(), Set.of()).contains(name)));
     }
 

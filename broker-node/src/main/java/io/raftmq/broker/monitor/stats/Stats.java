@@ -74,7 +74,7 @@ public final class Stats implements AutoCloseable {
     public void start(GatewayPeers peers) {
         if (node.config().rocketMq().isOn()) {
             var unused = thread.scheduleAtFixedRate(
-                    partitions::tickTraffic, TrafficSeries.TICK_SECONDS, TrafficSeries.TICK_SECONDS, TimeUnit.SECONDS);
+                    () -> partitions.tickTraffic(node.image().get()), TrafficSeries.TICK_SECONDS, TrafficSeries.TICK_SECONDS, TimeUnit.SECONDS);
             peers.register(GatewayRequest.KindCase.TRAFFIC, this::traffic);
         }
         // The first round is only the baseline for the first sample's rates.
@@ -162,7 +162,7 @@ public final class Stats implements AutoCloseable {
 
     private void sample(Consumer<ClusterStats> then) {
         if (node.config().httpPort() < 0) { // nobody can see this node's history
-            node.counters().forgetTopics(node.image().get()::wasDeleted);
+            partitions.forgetDeleted(node.image().get());
             return;
         }
         var unused = collect(true).thenAccept(then).whenComplete((done, thrown) -> {

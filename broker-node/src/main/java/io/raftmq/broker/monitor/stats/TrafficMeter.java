@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import java.util.function.LongPredicate;
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
@@ -54,6 +55,17 @@ final class TrafficMeter {
     synchronized void retain(Predicate<GroupId> led) {
         samples.keySet().removeIf(led.negate());
     }
+
+/** Drops the series of deleted topics, and of groups that are neither registered nor in a sample of the topic. */
+synchronized void forget(LongPredicate deletedTopic, Predicate<String> registered) {
+stored.series.keySet().removeIf(key -> deletedTopic.test(key.topicUid()));
+Set<Key> gone = new HashSet<>(consumed.series.keySet());
+gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && registered.test(key.group()));
+if (!gone.isEmpty()) {
+samples.forEach((id, sample) -> sample.groups().keySet().forEach(group -> gone.remove(new Key(id.topicUid(), group))));
+consumed.series.keySet().removeAll(gone);
+}
+}
 
     /** Begins the next tick. */
     synchronized void tick(long nowMs, LocalDate date) {
