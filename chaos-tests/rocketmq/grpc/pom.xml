@@ -49,6 +49,7 @@
               </compileSourceRoots>
               <testIncludes>
                 <testInclude>io/raftmq/chaos/release/ReleaseBuild.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/ageing/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/delivery/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/Broker*.java</testInclude>

@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import io.raftmq.client.GroupSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.client.GroupSettings;
 import io.raftmq.client.User;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -333,14 +333,17 @@ class GatewayBadInputTest {
                 () -> gateway.node.rocketMq().counters().connections().get() == 1);
     }
 
-@Test
-void withoutAutoCreationASendCreatesTheTopicsOfExistingGroupsOnly() throws Exception {
-gateway.admin().alterGroup("declared", GroupSettings.unchanged().withMaxAttempts(3));
-for (String prefix : List.of("%RETRY%", "%DLQ%")) {
-assertThat(admin.ask(requests.of(10, "topic", prefix + "nobody")).remark()).contains("does not exist");
-}
-Nodes.await("the retry is stored", () -> admin.ask(requests.of(10, "topic", "%RETRY%declared")).code() == 0);
+    @Test
+    void withoutAutoCreationASendCreatesTheTopicsOfExistingGroupsOnly() throws Exception {
+        gateway.admin().alterGroup("declared", GroupSettings.unchanged().withMaxAttempts(3));
+        for (String prefix : List.of("%RETRY%", "%DLQ%")) {
+            assertThat(admin.ask(requests.of(10, "topic", prefix + "nobody")).remark())
+                    .contains("does not exist");
+        }
+        Nodes.await(
+                "the retry is stored",
+                () -> admin.ask(requests.of(10, "topic", "%RETRY%declared")).code() == 0);
 
-assertThat(gateway.admin().listTopics()).contains("%RETRY%declared").noneMatch(name -> name.endsWith("nobody"));
-}
+        assertThat(gateway.admin().listTopics()).contains("%RETRY%declared").noneMatch(name -> name.endsWith("nobody"));
+    }
 }

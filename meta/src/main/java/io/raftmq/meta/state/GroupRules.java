@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.proto.TopicDeleted;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -25,6 +24,7 @@ import io.raftmq.meta.model.TopicSeen;
 import io.raftmq.meta.proto.GroupDeleted;
 import io.raftmq.meta.proto.GroupSubscribed;
 import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.proto.TopicDeleted;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.store.GroupId;
@@ -294,16 +294,22 @@ final class GroupRules {
         return deleted(group.name(), image);
     }
 
-/** The retry topic would occupy replicas for ever, and hand old retries to a new group of this name. */
-private static Decision deleted(String name, MetadataImage image) {
-List<MetaRecord> records = new ArrayList<>();
-records.add(MetaRecord.newBuilder().setGroupDeleted(GroupDeleted.newBuilder().setName(name)).build());
-image.topic(SystemTopic.RETRY.of(name))
-.filter(retries -> image.featureLevel() >= FeatureLevel.RETRY_TOPIC_DELETION)
-.filter(retries -> image.groups().values().stream().noneMatch(other -> !other.name().equals(name) && other.subscriptions().containsKey(retries.name())))
-.ifPresent(retries -> records.add(MetaRecord.newBuilder().setTopicDeleted(TopicDeleted.newBuilder().setUid(retries.uid())).build()));
-return new Decision(records, after -> DeleteGroupResponse.getDefaultInstance());
-}
+    /** The retry topic would occupy replicas for ever, and hand old retries to a new group of this name. */
+    private static Decision deleted(String name, MetadataImage image) {
+        List<MetaRecord> records = new ArrayList<>();
+        records.add(MetaRecord.newBuilder()
+                .setGroupDeleted(GroupDeleted.newBuilder().setName(name))
+                .build());
+        image.topic(SystemTopic.RETRY.of(name))
+                .filter(retries -> image.featureLevel() >= FeatureLevel.RETRY_TOPIC_DELETION)
+                .filter(retries -> image.groups().values().stream()
+                        .noneMatch(other -> !other.name().equals(name)
+                                && other.subscriptions().containsKey(retries.name())))
+                .ifPresent(retries -> records.add(MetaRecord.newBuilder()
+                        .setTopicDeleted(TopicDeleted.newBuilder().setUid(retries.uid()))
+                        .build()));
+        return new Decision(records, after -> DeleteGroupResponse.getDefaultInstance());
+    }
 
     /** Whether all there is of a group are settings, made before its first member. */
     private static boolean isOnlySet(MetadataImage image, String name) {

@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.Topic;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +18,7 @@ import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.meta.model.Topic;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -178,29 +178,33 @@ class ClassicGroupRulesTest {
         assertThat(describe("c|d").getSubscriptions(0).getTopic()).isEqualTo("a|b");
     }
 
-@Test
-void aDeletedGroupTakesItsRetryTopicAlongUnlessAnotherGroupReadsIt() {
-formAt(4);
-register("auditor", members("a"), "*", "%RETRY%watched");
-failAndDelete("g");
-failAndDelete("watched");
+    @Test
+    void aDeletedGroupTakesItsRetryTopicAlongUnlessAnotherGroupReadsIt() {
+        formAt(4);
+        register("auditor", members("a"), "*", "%RETRY%watched");
+        failAndDelete("g");
+        failAndDelete("watched");
 
-assertThat(world.image.topics().values()).extracting(Topic::name).containsExactlyInAnyOrder("%DEAD%g", "%DEAD%watched", "%RETRY%watched");
-}
+        assertThat(world.image.topics().values())
+                .extracting(Topic::name)
+                .containsExactlyInAnyOrder("%DEAD%g", "%DEAD%watched", "%RETRY%watched");
+    }
 
-@Test
-void belowLevel4TheRetryTopicOutlivesItsGroup() {
-formAt(3);
-failAndDelete("g");
+    @Test
+    void belowLevel4TheRetryTopicOutlivesItsGroup() {
+        formAt(3);
+        failAndDelete("g");
 
-assertThat(world.image.topic("%RETRY%g")).isPresent();
-}
+        assertThat(world.image.topic("%RETRY%g")).isPresent();
+    }
 
-private void failAndDelete(String group) {
-register(group, members("a"), "*", "t", "%RETRY%" + group);
-world.create("%RETRY%" + group, 1, 1);
-world.create("%DEAD%" + group, 1, 1);
-register(group, members(), "*");
-world.ask(ApiKey.DELETE_GROUP, DeleteGroupRequest.newBuilder().setGroup(group).build());
-}
+    private void failAndDelete(String group) {
+        register(group, members("a"), "*", "t", "%RETRY%" + group);
+        world.create("%RETRY%" + group, 1, 1);
+        world.create("%DEAD%" + group, 1, 1);
+        register(group, members(), "*");
+        world.ask(
+                ApiKey.DELETE_GROUP,
+                DeleteGroupRequest.newBuilder().setGroup(group).build());
+    }
 }

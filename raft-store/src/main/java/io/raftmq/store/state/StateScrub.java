@@ -72,7 +72,7 @@ public final class StateScrub {
                 boolean valid =
                         manifest.matches("MANIFEST-\\d+\n") && Files.exists(file.resolveSibling(manifest.strip()));
                 // RocksDB may have replaced the manifest meanwhile.
-return valid || !manifest.equals(Files.readString(file)) ? null : "it names no manifest";
+                return valid || !manifest.equals(Files.readString(file)) ? null : "it names no manifest";
             }
             return null;
         } catch (NoSuchFileException e) {

@@ -1,6 +1,5 @@
 package io.raftmq.store.state;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,10 +62,13 @@ class StateScrubTest {
         return findings;
     }
 
-@Test
-void theManifestIsReplacedAtAFewMegabytes() throws IOException {
-StateStore.open(new StateOptions(directory, 1 << 20, 1 << 20), (what, cause) -> {}, () -> {}).close();
+    @Test
+    void theManifestIsReplacedAtAFewMegabytes() throws IOException {
+        StateStore.open(new StateOptions(directory, 1 << 20, 1 << 20), (what, cause) -> {}, () -> {})
+                .close();
 
-assertThat(Files.readAllLines(first("OPTIONS-*"))).filteredOn(line -> line.contains("max_manifest_file_size")).containsExactly("  max_manifest_file_size=4194304");
-}
+        assertThat(Files.readAllLines(first("OPTIONS-*")))
+                .filteredOn(line -> line.contains("max_manifest_file_size"))
+                .containsExactly("  max_manifest_file_size=4194304");
+    }
 }

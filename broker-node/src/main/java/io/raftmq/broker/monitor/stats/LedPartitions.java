@@ -67,7 +67,7 @@ final class LedPartitions {
 
     void tickTraffic(MetadataImage image) {
         countTraffic(id -> true);
-meter.forget(image::wasDeleted, name -> isRegistered(image, name));
+        meter.forget(image::wasDeleted, name -> isRegistered(image, name));
         meter.tick(System.currentTimeMillis(), today());
     }
 
@@ -120,17 +120,19 @@ meter.forget(image::wasDeleted, name -> isRegistered(image, name));
         }
     }
 
-/** For a node whose statistics nobody collects. It reads the partitions only if a counted group may be gone. */
-void forgetDeleted(MetadataImage image) {
-counters.forgetTopics(image::wasDeleted);
-if (counters.partitions().values().stream().flatMap(partition -> partition.groups().keySet().stream()).anyMatch(name -> !isRegistered(image, name))) {
-collect(image);
-}
-}
+    /** For a node whose statistics nobody collects. It reads the partitions only if a counted group may be gone. */
+    void forgetDeleted(MetadataImage image) {
+        counters.forgetTopics(image::wasDeleted);
+        if (counters.partitions().values().stream()
+                .flatMap(partition -> partition.groups().keySet().stream())
+                .anyMatch(name -> !isRegistered(image, name))) {
+            collect(image);
+        }
+    }
 
-private static boolean isRegistered(MetadataImage image, String name) {
-return image.groups().containsKey(GroupKeys.group(name));
-}
+    private static boolean isRegistered(MetadataImage image, String name) {
+        return image.groups().containsKey(GroupKeys.group(name));
+    }
 
     /** A group's counters in a topic go together, so that their sum never falls. */
     private void forgetDeleted(List<LedPartition> states, MetadataImage image) {

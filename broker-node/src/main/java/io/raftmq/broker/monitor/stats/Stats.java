@@ -74,7 +74,10 @@ public final class Stats implements AutoCloseable {
     public void start(GatewayPeers peers) {
         if (node.config().rocketMq().isOn()) {
             var unused = thread.scheduleAtFixedRate(
-                    () -> partitions.tickTraffic(node.image().get()), TrafficSeries.TICK_SECONDS, TrafficSeries.TICK_SECONDS, TimeUnit.SECONDS);
+                    () -> partitions.tickTraffic(node.image().get()),
+                    TrafficSeries.TICK_SECONDS,
+                    TrafficSeries.TICK_SECONDS,
+                    TimeUnit.SECONDS);
             peers.register(GatewayRequest.KindCase.TRAFFIC, this::traffic);
         }
         // The first round is only the baseline for the first sample's rates.

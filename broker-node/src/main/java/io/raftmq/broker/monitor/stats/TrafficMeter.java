@@ -1,6 +1,5 @@
 package io.raftmq.broker.monitor.stats;
 
-import java.util.function.LongPredicate;
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /** Turns successive samples of partitions into message counts by topic and group. Thread-safe. */
@@ -56,16 +56,17 @@ final class TrafficMeter {
         samples.keySet().removeIf(led.negate());
     }
 
-/** Drops the series of deleted topics, and of groups that are neither registered nor in a sample of the topic. */
-synchronized void forget(LongPredicate deletedTopic, Predicate<String> registered) {
-stored.series.keySet().removeIf(key -> deletedTopic.test(key.topicUid()));
-Set<Key> gone = new HashSet<>(consumed.series.keySet());
-gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && registered.test(key.group()));
-if (!gone.isEmpty()) {
-samples.forEach((id, sample) -> sample.groups().keySet().forEach(group -> gone.remove(new Key(id.topicUid(), group))));
-consumed.series.keySet().removeAll(gone);
-}
-}
+    /** Drops the series of deleted topics, and of groups that are neither registered nor in a sample of the topic. */
+    synchronized void forget(LongPredicate deletedTopic, Predicate<String> registered) {
+        stored.series.keySet().removeIf(key -> deletedTopic.test(key.topicUid()));
+        Set<Key> gone = new HashSet<>(consumed.series.keySet());
+        gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && registered.test(key.group()));
+        if (!gone.isEmpty()) {
+            samples.forEach((id, sample) ->
+                    sample.groups().keySet().forEach(group -> gone.remove(new Key(id.topicUid(), group))));
+            consumed.series.keySet().removeAll(gone);
+        }
+    }
 
     /** Begins the next tick. */
     synchronized void tick(long nowMs, LocalDate date) {

@@ -74,21 +74,23 @@ class TrafficMeterTest {
         assertThat(report(0, "g").getTopicUidsList()).containsExactly(1L);
     }
 
-@Test
-void deletedTopicsAndGroupsLoseTheirSeriesButStayInTheTotals() {
-for (long topic = 1; topic <= 3; topic++) {
-sample(topic, 10, 10, 0, 0);
-}
-meter.retain(id -> id.topicUid() == 3);
+    @Test
+    void deletedTopicsAndGroupsLoseTheirSeriesButStayInTheTotals() {
+        for (long topic = 1; topic <= 3; topic++) {
+            sample(topic, 10, 10, 0, 0);
+        }
+        meter.retain(id -> id.topicUid() == 3);
 
-meter.forget(topic -> topic == 1, group -> true);
-assertThat(report(1, "").getStored().getDay().getMessages()).isZero();
-assertThat(report(0, "g").getConsumed().getDay().getMessages()).isEqualTo(20);
+        meter.forget(topic -> topic == 1, group -> true);
+        assertThat(report(1, "").getStored().getDay().getMessages()).isZero();
+        assertThat(report(0, "g").getConsumed().getDay().getMessages()).isEqualTo(20);
 
-meter.forget(topic -> false, group -> false);
-assertThat(report(2, "g").getConsumed().getDay().getMessages()).isZero();
-assertThat(report(3, "g").getConsumed().getDay().getMessages()).as("an unregistered group with an offset").isEqualTo(10);
-assertThat(report(2, "").getStored().getDay().getMessages()).isEqualTo(10);
-assertThat(report(0, "").getConsumed().getDay().getMessages()).isEqualTo(30);
-}
+        meter.forget(topic -> false, group -> false);
+        assertThat(report(2, "g").getConsumed().getDay().getMessages()).isZero();
+        assertThat(report(3, "g").getConsumed().getDay().getMessages())
+                .as("an unregistered group with an offset")
+                .isEqualTo(10);
+        assertThat(report(2, "").getStored().getDay().getMessages()).isEqualTo(10);
+        assertThat(report(0, "").getConsumed().getDay().getMessages()).isEqualTo(30);
+    }
 }

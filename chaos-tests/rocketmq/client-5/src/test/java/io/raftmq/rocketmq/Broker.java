@@ -124,6 +124,11 @@ public final class Broker implements AutoCloseable {
         return run("cluster", List.of(arguments), List.of("--dir", dir.toString()));
     }
 
+    /** Holds nN.pid, nN.log and the directory nN of each node. */
+    public Path directory() {
+        return dir;
+    }
+
     /** What all nodes have logged. */
     public String logs() throws IOException {
         StringBuilder text = new StringBuilder();

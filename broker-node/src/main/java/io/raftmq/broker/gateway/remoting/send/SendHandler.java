@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting.send;
 
-import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.BodyCompression;
@@ -18,6 +17,7 @@ import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.TransactionTerms;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,13 +57,18 @@ final class SendHandler implements CommandHandler {
                         body(exchange, header, topic).thenCompose(body -> store(exchange, header, topic, body)));
     }
 
-/** A group's topics are exempt from the cluster's ban on automatic creation only if the group exists. */
-private CompletableFuture<Topic> topic(Exchange exchange, SendHeader header) {
-MetadataImage image = exchange.image();
-String group = image.settings().autoCreateTopics() ? null : SystemTopic.groupOf(header.topic());
-boolean ofUnknownGroup = group != null && image.group(group).isEmpty() && !image.groupSettings().containsKey(group) && context.clients().members(group).isEmpty();
-return ofUnknownGroup ? context.topics().require(exchange, header.topic()) : context.topics().findOrCreate(exchange, header.topic(), header.defaultQueues());
-}
+    /** A group's topics are exempt from the cluster's ban on automatic creation only if the group exists. */
+    private CompletableFuture<Topic> topic(Exchange exchange, SendHeader header) {
+        MetadataImage image = exchange.image();
+        String group = image.settings().autoCreateTopics() ? null : SystemTopic.groupOf(header.topic());
+        boolean ofUnknownGroup = group != null
+                && image.group(group).isEmpty()
+                && !image.groupSettings().containsKey(group)
+                && context.clients().members(group).isEmpty();
+        return ofUnknownGroup
+                ? context.topics().require(exchange, header.topic())
+                : context.topics().findOrCreate(exchange, header.topic(), header.defaultQueues());
+    }
 
     private static void requireOpenTopic(SendHeader header) {
         if (FORBIDDEN.contains(header.topic())) {

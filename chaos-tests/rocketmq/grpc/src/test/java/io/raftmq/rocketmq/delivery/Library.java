@@ -17,10 +17,10 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.impl.MQClientManager;
 
 /** A driver for each protocol. The clients keep their default start position; only their timers are shortened. */
-enum Library {
+public enum Library {
     NATIVE {
         @Override
-        AutoCloseable start(Site site, Member member) {
+        public AutoCloseable start(Site site, Member member) {
             var options = PushConsumerOptions.builder(member.group().name()).threads(THREADS);
             member.subscriptions().forEach(options::subscribe);
             PushConsumer consumer = site.nativeClient()
@@ -35,7 +35,7 @@ enum Library {
     },
     CLASSIC {
         @Override
-        AutoCloseable start(Site site, Member member) throws Exception {
+        public AutoCloseable start(Site site, Member member) throws Exception {
             DefaultMQPushConsumer consumer =
                     new DefaultMQPushConsumer(member.group().name());
             consumer.setNamesrvAddr(site.nameServers());
@@ -68,7 +68,7 @@ enum Library {
     },
     GRPC {
         @Override
-        AutoCloseable start(Site site, Member member) throws Exception {
+        public AutoCloseable start(Site site, Member member) throws Exception {
             Map<String, FilterExpression> filters = new HashMap<>();
             member.subscriptions().forEach((topic, tags) -> filters.put(topic, new FilterExpression(tags)));
             return Fixture.PROVIDER
@@ -89,7 +89,7 @@ enum Library {
     },
     HTTP {
         @Override
-        AutoCloseable start(Site site, Member member) throws Exception {
+        public AutoCloseable start(Site site, Member member) throws Exception {
             return new HttpWorker(site.httpAddresses(), member).start();
         }
     };
@@ -97,7 +97,7 @@ enum Library {
     private static final int THREADS = 2;
 
     /** Returns when the library's own start has returned. Closing the result shuts the consumer down. */
-    abstract AutoCloseable start(Site site, Member member) throws Exception;
+    public abstract AutoCloseable start(Site site, Member member) throws Exception;
 
     boolean isRocketMq() {
         return this == CLASSIC || this == GRPC;

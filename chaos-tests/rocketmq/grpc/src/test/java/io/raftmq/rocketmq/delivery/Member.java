@@ -10,4 +10,4 @@ import java.util.function.Predicate;
  * @param id the client id, where the library lets an application choose it
  * @param listener takes a body, and returns whether it was processed
  */
-record Member(Site.Group group, Map<String, String> subscriptions, String id, Predicate<String> listener) {}
+public record Member(Site.Group group, Map<String, String> subscriptions, String id, Predicate<String> listener) {}

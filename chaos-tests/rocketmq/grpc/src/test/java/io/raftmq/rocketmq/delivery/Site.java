@@ -21,8 +21,8 @@ import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /** RaftMQ or a real RocketMQ. Both are provisioned with the requests that mqadmin sends. */
-final class Site implements AutoCloseable {
-    static final int TIMEOUT_MS = 30_000;
+public final class Site implements AutoCloseable {
+    public static final int TIMEOUT_MS = 30_000;
 
     /** Runs the last release's jars, to show that the suites find its faults. */
     static final boolean LAST_RELEASE = Boolean.getBoolean("delivery.last-release");
@@ -36,14 +36,14 @@ final class Site implements AutoCloseable {
     private final List<String> brokers;
 
     /** A declared group. A message is dead-lettered after its first attempt and that many retries, a second apart. */
-    record Group(String name, int retries) {
+    public record Group(String name, int retries) {
         String deadLetters() {
             return "%DLQ%" + name;
         }
     }
 
     /** @param raftMq null for a running {@link RealRocketMq} */
-    Site(Broker raftMq) throws Exception {
+    public Site(Broker raftMq) throws Exception {
         this.raftMq = raftMq;
         nativeClient = isRaftMq() ? RaftMqClient.connect(raftMq.bootstrap()) : null;
         producer.setNamesrvAddr(nameServers());
@@ -61,7 +61,7 @@ final class Site implements AutoCloseable {
                 : Broker.start(name, nodes);
     }
 
-    static String name(String prefix) {
+    public static String name(String prefix) {
         return prefix + "-" + NAMES.incrementAndGet();
     }
 
@@ -69,24 +69,24 @@ final class Site implements AutoCloseable {
         return raftMq != null;
     }
 
-    String nameServers() {
+    public String nameServers() {
         return isRaftMq() ? raftMq.nameServers() : RealRocketMq.NAME_SERVER;
     }
 
-    String grpcEndpoints() {
+    public String grpcEndpoints() {
         return isRaftMq() ? String.join(";", raftMq.values("grpc")) : RealRocketMq.PROXY;
     }
 
-    List<String> httpAddresses() {
+    public List<String> httpAddresses() {
         return raftMq.values("http");
     }
 
-    RaftMqClient nativeClient() {
+    public RaftMqClient nativeClient() {
         return nativeClient;
     }
 
     /** One at a time, because a burst of elections would stall the other tests on this cluster. */
-    synchronized String createTopic(String topic) throws Exception {
+    public synchronized String createTopic(String topic) throws Exception {
         askEachBroker(
                 broker -> api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS));
         awaitRoute(topic);
@@ -107,7 +107,7 @@ final class Site implements AutoCloseable {
         askEachBroker(broker -> api().deleteTopicInBroker(broker, topic, TIMEOUT_MS));
     }
 
-    Group declare(String name, int retries) throws Exception {
+    public Group declare(String name, int retries) throws Exception {
         SubscriptionGroupConfig config = new SubscriptionGroupConfig();
         config.setGroupName(name);
         config.setRetryMaxTimes(retries);
